@@ -7,6 +7,7 @@ import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Evidence.Refusal;
+import io.holdfast.checker.verdict.Violation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -128,7 +129,11 @@ public final class Replay<S> {
       }
     }
     if (reached.isEmpty()) {
-      return Optional.ofNullable(refusal);
+      return Optional.of(
+          refusal != null
+              ? refusal
+              : new Step.Refused<>(
+                  Violation.NOT_LINEARIZABLE, () -> "the model has no state after it"));
     }
     state = reached.iterator().next();
     states = reached.size() > 1 ? reached : Set.of();

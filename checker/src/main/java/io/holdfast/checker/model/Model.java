@@ -3,8 +3,8 @@ package io.holdfast.checker.model;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
-import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +18,36 @@ import org.jspecify.annotations.Nullable;
  * @param <S> type of the states
  */
 public interface Model<S> {
+  /**
+   * A model of one object per key, which {@linkplain #usesRecordedValues uses recorded values}.
+   *
+   * @param step as {@link #step}; it must not modify the state that it is given
+   */
+  static <S> Model<S> of(S initial, BiFunction<S, Operation, Step<S>> step) {
+    Objects.requireNonNull(step, "step");
+    return new Model<>() {
+      @Override
+      public String name() {
+        return "custom";
+      }
+
+      @Override
+      public S initial() {
+        return initial;
+      }
+
+      @Override
+      public Step<S> step(S state, Operation operation) {
+        return step.apply(state, operation);
+      }
+
+      @Override
+      public boolean usesRecordedValues() {
+        return true;
+      }
+    };
+  }
+
   /** Its name, as on the command line. */
   String name();
 
@@ -80,19 +110,13 @@ public interface Model<S> {
   }
 
   /**
-   * A value that is equal for operations that {@link #step} treats alike in every state. By default
-   * everything but the times: process, function, input, output and outcome, and the error if the
-   * model {@linkplain #usesRecordedValues uses recorded values}. Leave the process out where it
-   * does not matter; add times where they do.
+   * A value that is equal for operations that {@link #step} treats alike in every state, so that
+   * the search can take one for another. By default no two operations are alike. Overriding this
+   * only saves calls of {@code step}, and makes verdicts wrong if the value omits anything that
+   * {@code step} reads.
    */
   default Object signature(Operation operation) {
-    return Arrays.asList(
-        operation.process(),
-        operation.function(),
-        operation.input(),
-        operation.output(),
-        operation.outcome(),
-        usesRecordedValues() ? operation.error() : null);
+    return operation;
   }
 
   /** Whether the operations of each key form a history of their own. */

@@ -1,10 +1,15 @@
 package io.holdfast.checker.model;
 
+import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.verdict.Violation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The answer of a model about one operation in one state.
@@ -22,7 +27,7 @@ public sealed interface Step<S> {
   /**
    * The operation fits and leads to one of these states; later operations show which.
    *
-   * @param states the possible states after it, at least one
+   * @param states the possible states after it; with none, the operation does not fit
    */
   record ToAny<S>(List<S> states) implements Step<S> {
     /** Keeps its own copy of the list. */
@@ -48,6 +53,31 @@ public sealed interface Step<S> {
   /** The operation leads to this state. */
   static <S> Step<S> to(S state) {
     return new To<>(state);
+  }
+
+  /**
+   * The operation leads to the state {@code next} if it returned the expected output or its outcome
+   * is unknown. Otherwise it does not fit. Arrays are compared by content, all else by {@code
+   * equals}.
+   */
+  static <S> Step<S> expect(Operation operation, @Nullable Object expected, S next) {
+    Object output = operation.output();
+    if (operation.outcome() == Outcome.FAIL) {
+      return refused(() -> "it must succeed");
+    }
+    return operation.isPending() || Objects.deepEquals(expected, output)
+        ? to(next)
+        : refused(() -> "it must return " + contrasted(expected, output));
+  }
+
+  /** Names the classes if the values would read the same. */
+  private static String contrasted(@Nullable Object expected, @Nullable Object output) {
+    String shown = PlainValues.shown(expected);
+    return expected != null && output != null && shown.equals(PlainValues.shown(output))
+        ? "the %s %s, which does not equal the recorded %s"
+            .formatted(
+                expected.getClass().getSimpleName(), shown, output.getClass().getSimpleName())
+        : shown;
   }
 
   /** The operation leads to one of these states. */

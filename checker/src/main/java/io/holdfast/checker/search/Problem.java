@@ -46,9 +46,6 @@ final class Problem<S> {
   final int[] slot;
   final int slots;
 
-  /** For an optional operation, the one before it of the same class, or -1. */
-  final int[] twinBefore;
-
   /** All operations, each as its outcome says. */
   Problem(Operations<S> operations) {
     this(operations, i -> true, Operation.NEVER);
@@ -94,7 +91,6 @@ final class Problem<S> {
       readOnly[i] = operations.readOnly[source[i]];
       doubtful[i] = i >= required || !certain.test(source[i]);
     }
-    twinBefore = twins();
     byReturn = requiredOf(operations.byReturn);
     byLastChance =
         Arrays.stream(requiredOf(operations.byLastChance)).filter(i -> !doubtful[i]).toArray();
@@ -120,17 +116,6 @@ final class Problem<S> {
 
   long lastChance(int operation) {
     return operations.lastChances[source[operation]];
-  }
-
-  private int[] twins() {
-    int[] twinBefore = new int[source.length];
-    int[] lastOfKind = new int[operations.kinds];
-    Arrays.fill(lastOfKind, -1);
-    for (int i = required; i < source.length; i++) {
-      twinBefore[i] = lastOfKind[kind(i)];
-      lastOfKind[kind(i)] = i;
-    }
-    return twinBefore;
   }
 
   /** The required operations among these, which are given by their numbers in all operations. */

@@ -1,6 +1,7 @@
 package io.holdfast.checker.search;
 
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.model.BuiltIn;
 import io.holdfast.checker.model.Hindsight;
 import io.holdfast.checker.model.Lookahead;
 import java.util.Arrays;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * invoked before the first completion that is still open, then the optional ones. Read-only
  * operations are not tried. They are placed as soon as they fit: they change nothing, so every
  * order that has them later is also an order with them here. If several optional operations are
- * alike, only the earliest open one is tried. An optional operation that changes nothing is never
- * tried, and neither is an operation that would undo the optional one just before it.
+ * {@link Twins}, only the earliest open one is tried. An optional operation that changes nothing is
+ * never tried, and neither is an operation that would undo the optional one just before it.
  *
  * <p>If the model has cells that are overwritten, {@link Covering} skips most orders of the writes.
  *
@@ -41,9 +42,19 @@ final class Search<S> {
   /** Testing this many readers takes about as long as a step. */
   private static final int READERS_PER_STEP = 64;
 
+  /** Until a refutation needs them all, presumed twins are compared at this rate. */
+  private static final int COMPARISONS_PER_STEP = 1;
+
+  private static final int RELAXED_STEPS_PER_STEP = 4;
+
   private final Problem<S> problem;
   private final Transitions<S> transitions;
-  private final Visited visited;
+  private final Twins<S> twins;
+  private Visited visited;
+
+  /** Present once presumed twins have differed. */
+  private @Nullable Relaxation<S> relaxation;
+
   private final MemoryBudget budget;
   private final int requiredEnd;
   private final int optionalEnd;
@@ -133,6 +144,8 @@ final class Search<S> {
     link(optionalEnd, problem.required, size);
     sifted = problem.required;
     visited = new Visited(maskWords, budget);
+    boolean presumes = covering == null && !(problem.operations.model instanceof BuiltIn);
+    twins = new Twins<>(problem, transitions, presumes, this::reserve);
   }
 
   private void link(int end, int from, int to) {
@@ -161,15 +174,24 @@ final class Search<S> {
       isNew();
       push();
     }
+    if (twins.splitIfUnlike(COMPARISONS_PER_STEP * steps)) {
+      restart();
+    }
+    if (relaxation != null && relaxation.blocks(bestFirst, RELAXED_STEPS_PER_STEP * stepsMax)) {
+      return Progress.REFUTED;
+    }
     while (steps < until) {
       int candidate = nextCandidate();
       if (candidate < 0) {
         noteDeadEnd();
-        if (depth == 0) {
+        if (depth > 0) {
+          depth--;
+          restore();
+        } else if (twins.splitIfUnlike(Long.MAX_VALUE)) {
+          restart();
+        } else {
           return Progress.REFUTED;
         }
-        depth--;
-        restore();
         continue;
       }
       steps++;
@@ -188,6 +210,18 @@ final class Search<S> {
       }
     }
     return Progress.UNFINISHED;
+  }
+
+  private void restart() {
+    if (relaxation == null) {
+      relaxation = new Relaxation<>(problem, transitions);
+    }
+    depth = 0;
+    restore();
+    frameCursor[0] = START;
+    visited.releaseMemory();
+    visited = new Visited(maskWords, budget);
+    isNew();
   }
 
   /**
@@ -493,8 +527,9 @@ final class Search<S> {
     }
     int candidate = next[cursor];
     while (candidate != optionalEnd && problem.invokedAt[candidate] < bound) {
-      int twin = problem.twinBefore[candidate];
+      int twin = twins.before(candidate);
       if (twin < 0 || placed[twin]) {
+        twins.tried(candidate, state, bound);
         frameCursor[depth] = candidate;
         return candidate;
       }

@@ -1,6 +1,7 @@
 package io.holdfast.checker.search;
 
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.model.BuiltIn;
 import io.holdfast.checker.model.Hindsight;
 import io.holdfast.checker.model.Lookahead;
 import io.holdfast.checker.model.Model;
@@ -18,8 +19,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model as a table: states are small numbers, and the model is asked once for each pair of a
- * state and a class of operations, even if many searches share the table.
+ * The model as a table: states are small numbers, and the model's answer is cached for each pair of
+ * a state and a class of operations, even if many searches share the table.
  *
  * <p>A non-deterministic model is followed by its power set: its number stands for all states the
  * object may be in.
@@ -32,6 +33,9 @@ final class Transitions<S> {
 
   /** One step can multiply the possible states before any budget or deadline is checked. */
   private static final int POSSIBLE_MAX = 1 << 16;
+
+  /** Without signatures, few answers are needed twice. They must not take the search's memory. */
+  private static final int USER_ANSWERS_MAX = 1 << 18;
 
   private static final int VACANT = -2;
   private static final long BYTES_PER_STATE = 96;
@@ -73,6 +77,25 @@ final class Transitions<S> {
     int target = ask(state, operations.all[operation]);
     insert(key, target);
     return target;
+  }
+
+  /** A value that is equal only for operations that do the same in this state. Stores nothing. */
+  Object effect(int state, Operation operation) {
+    Object from = states.get(state);
+    return from instanceof Possible
+        ? members(from).stream().map(member -> effectOn(member, operation)).toList()
+        : effectOn(single(from), operation);
+  }
+
+  private Object effectOn(S state, Operation operation) {
+    Deadline.poll();
+    try {
+      Step<S> step = model.step(state, operation);
+      return step instanceof Step.To || step instanceof Step.ToAny ? step : (Object) REFUSED;
+    } catch (RuntimeException | AssertionError e) {
+      // No order may have the operation here. If one does, the search meets the exception itself.
+      return new Object();
+    }
   }
 
   /** Whether operations that are no resets might lead to a state in which this one fits. */
@@ -144,7 +167,7 @@ final class Transitions<S> {
         throw new MemoryBudget.Exhausted();
       }
     }
-    return reached.isEmpty() ? REFUSED : number(reached);
+    return number(reached);
   }
 
   private int number(Step<S> step) {
@@ -155,6 +178,9 @@ final class Transitions<S> {
   }
 
   private int number(Set<S> reached) {
+    if (reached.isEmpty()) {
+      return REFUSED;
+    }
     return reached.size() == 1
         ? number(reached.iterator().next())
         : intern(new Possible<>(reached), reached);
@@ -194,6 +220,10 @@ final class Transitions<S> {
   }
 
   private void insert(long key, int target) {
+    if (filled == USER_ANSWERS_MAX && !(model instanceof BuiltIn)) {
+      Arrays.fill(targets, VACANT);
+      filled = 0;
+    }
     if (2 * (filled + 1) > keys.length) {
       grow();
     }
