@@ -63,8 +63,7 @@ public final class LinearizabilityChecker {
   public <S> Judgement judge(Model<S> model, History recorded) {
     Review review = Review.of(model, recorded);
     Deadline deadline = Deadline.after(options.timeLimit(), clock);
-    return new Readings(model, deadline, (form, history) -> checkReading(form, history, deadline))
-        .judge(review);
+    return new Readings(model, deadline, this::checkReading).judge(review);
   }
 
   private <S> Verdict checkReading(Model<S> model, History history, Deadline deadline) {

@@ -1,5 +1,6 @@
 package io.holdfast.checker;
 
+import io.holdfast.checker.explain.Faults;
 import io.holdfast.checker.explain.Narrator;
 import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.time.Deadline;
@@ -148,7 +149,10 @@ final class PartitionTask<S> {
     try {
       evidence = deadline.run(() -> refuter.counterexample(soon)).orElse(evidence);
       if (evidence instanceof Evidence.Counterexample why) {
-        evidence = new Narrator(partition.model(), partition.history()).named(why);
+        Narrator narrator = new Narrator(partition.model(), partition.history());
+        Evidence.Counterexample named = narrator.named(why);
+        evidence =
+            deadline.run(() -> Faults.named(named, partition.history(), narrator)).orElse(named);
       }
     } catch (OutOfMemoryError e) {
       evidence = new Evidence.Unexplained();

@@ -11,17 +11,27 @@ import io.holdfast.checker.model.OwnerMutex;
 import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Verdict;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** Checks each reading that a history leaves open, and combines their verdicts. */
 final class Readings {
+  /** A check that can only add a warning gets this long, plus a multiple of the verdict's time. */
+  private static final Duration WARNING_TIME = Duration.ofSeconds(5);
+
+  private static final int WARNING_TIME_FACTOR = 4;
+
   private final Model<?> model;
   private final Deadline deadline;
-  private final BiFunction<Model<?>, History, Verdict> check;
+  private final Check check;
+
+  /** Checks one reading. */
+  interface Check {
+    Verdict apply(Model<?> form, History history, Deadline deadline);
+  }
 
   /** A review that leaves nothing open, with the answers that led to it. */
   private record Checked(List<Alternative> answers, Review review, Verdict verdict) {
@@ -36,7 +46,7 @@ final class Readings {
     }
   }
 
-  Readings(Model<?> model, Deadline deadline, BiFunction<Model<?>, History, Verdict> check) {
+  Readings(Model<?> model, Deadline deadline, Check check) {
     this.model = model;
     this.deadline = deadline;
     this.check = check;
@@ -46,7 +56,9 @@ final class Readings {
     List<Checked> all = check(review, List.of());
     Checked first = all.get(0);
     if (all.stream().allMatch(one -> one.is(first.verdict().conclusion()))) {
-      return new Judgement(first.verdict(), first.review(), Optional.empty(), true);
+      Checked shown =
+          all.stream().filter(one -> one.review().warning().isPresent()).findFirst().orElse(first);
+      return new Judgement(shown.verdict(), shown.review(), Optional.empty(), true);
     }
     Optional<Checked> valid = find(all, Conclusion.VALID);
     Optional<Checked> invalid = find(all, Conclusion.INVALID);
@@ -83,7 +95,7 @@ final class Readings {
     try {
       return review
               .formerReading()
-              .map(history -> check.apply(former, history))
+              .map(history -> check.apply(former, history, deadline))
               .map(Verdict::conclusion)
               .orElse(null)
           == Conclusion.INVALID;
@@ -128,15 +140,43 @@ final class Readings {
   /** The reading, and a second one if it is valid under units that the history contradicts. */
   private List<Checked> checkUnits(Review review, List<Alternative> answers) {
     Model<?> form = review.formOf(model);
-    Verdict verdict = check.apply(form, review.history());
+    Verdict verdict = check.apply(form, review.history(), deadline);
     List<Alternative> units = LeaseUnits.alternatives(review, verdict);
-    if (units.isEmpty()) {
-      return List.of(new Checked(answers, review, verdict));
+    if (!units.isEmpty()) {
+      Review other = Review.of(model, review.history(), units.get(1).options());
+      Verdict likely = check.apply(form, other.history(), deadline);
+      if (likely.conclusion() != Conclusion.VALID) {
+        return List.of(
+            new Checked(with(answers, units.get(0)), review, verdict),
+            new Checked(with(answers, units.get(1)), other, likely));
+      }
     }
-    Review other = Review.of(model, review.history(), units.get(1).options());
-    return List.of(
-        new Checked(with(answers, units.get(0)), review, verdict),
-        new Checked(with(answers, units.get(1)), other, check.apply(form, other.history())));
+    Checked assumed = new Checked(answers, review, verdict);
+    return LeaseUnits.inSeconds(model, review, verdict)
+        .map(seconds -> compare(assumed, seconds))
+        .orElse(List.of(assumed));
+  }
+
+  /** A pass that needs TTLs to be milliseconds gets a warning, or if strict a second reading. */
+  private List<Checked> compare(Checked valid, Review seconds) {
+    Review review = valid.review();
+    boolean strict = review.isTokenless() && !review.options().infersMeanings();
+    Duration limit = WARNING_TIME.plus(valid.verdict().elapsed().multipliedBy(WARNING_TIME_FACTOR));
+    Verdict other =
+        check.apply(
+            review.formOf(model),
+            seconds.history(),
+            strict ? deadline : deadline.sooner(limit.toNanos()));
+    if (other.conclusion() == Conclusion.VALID) {
+      return List.of(valid);
+    }
+    if (strict && other.conclusion() == Conclusion.INVALID) {
+      return List.of(
+          new Checked(with(valid.answers(), LeaseUnits.readingOf(review)), review, valid.verdict()),
+          new Checked(with(valid.answers(), LeaseUnits.readingOf(seconds)), seconds, other));
+    }
+    Review warned = review.withWarning(LeaseUnits.warning(other.conclusion()));
+    return List.of(new Checked(valid.answers(), warned, valid.verdict()));
   }
 
   private static List<Alternative> with(List<Alternative> answers, Alternative next) {

@@ -56,7 +56,8 @@ class InferredGrantsTest {
     Counterexample why = explained("leased-lock");
 
     assertThat(why.summary())
-        .contains("it got token 5 after token 7 was granted (process 2's acquire")
+        .contains(
+            "it got token 5 after token 7 was granted; it contradicts process 2's release of token 7")
         .doesNotContain("inferred");
     assertThat(why.inferred()).isEqualTo(-1);
   }

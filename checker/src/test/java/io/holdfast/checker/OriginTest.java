@@ -25,13 +25,13 @@ class OriginTest {
   @Test
   void explanationAndChartsCountFromAMarkNamedOrigin() throws IOException {
     assertThat(reportAfterMark("origin"))
-        .contains("5.000000 s to 6.000000 s", "\"start\":" + SECOND + ",");
+        .contains("5.000000 s to 6.000000 s", "\"origin\":" + SECOND + ",");
   }
 
   @Test
   void otherMarksLeaveTheFirstOperationAsTheOrigin() throws IOException {
     assertThat(reportAfterMark("kill-start"))
-        .contains("2.000000 s to 3.000000 s", "\"start\":" + 4 * SECOND + ",");
+        .contains("2.000000 s to 3.000000 s", "\"origin\":" + 4 * SECOND + ",");
   }
 
   @Test

@@ -66,7 +66,11 @@ final class TextOutput {
               + basis.counts().text());
     }
     for (Note note : basis.notes()) {
-      lines.add("  note: " + note.text());
+      if (note.kind() == Note.Kind.ASSUMED_TTL_UNIT) {
+        lines.add(1, "  warning: " + note.text());
+      } else {
+        lines.add("  note: " + note.text());
+      }
     }
     lines.replaceAll(TextOutput::masked);
     return String.join(System.lineSeparator(), lines) + System.lineSeparator();

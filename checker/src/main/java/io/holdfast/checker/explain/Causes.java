@@ -9,6 +9,7 @@ import io.holdfast.checker.model.Overwriting.Footprint;
 import io.holdfast.checker.model.Overwriting.Write;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.time.Deadline;
+import io.holdfast.checker.verdict.Violation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -90,9 +91,24 @@ public final class Causes<S> {
     if (model instanceof Overwriting<S> cells) {
       List<?> disputed = cells.disputedCells(state, accused);
       int decisive = lastWrite(cells, disputed);
-      return new Cause(refused.violation(), reason, decisive, source(cells, disputed));
+      int source = source(cells, disputed);
+      boolean unwritten =
+          source < 0 && refused.violation() == Violation.STALE_READ && needsAWrite(cells, disputed);
+      return new Cause(
+          unwritten ? Violation.READ_OF_NOTHING : refused.violation(), reason, decisive, source);
     }
     return new Cause(refused.violation(), reason, lastToChange(reason, recent), -1);
+  }
+
+  /**
+   * Whether the accused operation is a read that saw something else than the cells' initial values.
+   */
+  private boolean needsAWrite(Overwriting<S> cells, List<?> disputed) {
+    return accused.outcome() == Outcome.OK
+        && model.isReadOnly(accused)
+        && !cells.footprint(accused).excludes()
+        && model.step(model.initial(), accused) instanceof Step.Refused
+        && cells.disputedCells(model.initial(), accused).equals(disputed);
   }
 
   /** The last operation before which the accused one would have fitted, or had another reason. */

@@ -13,6 +13,9 @@ public final class Finding {
   /** Of a larger core only the accused operation and its cause are described. */
   private static final int STORY_MAX = 32;
 
+  /** Each attempt to shorten an order replays it. */
+  private static final int CUTS_MAX = 8;
+
   private final Cause cause;
   private final int accused;
   private final int[] core;
@@ -67,27 +70,53 @@ public final class Finding {
       Model<S> model, Model<S> part, History history, int[] ids, Replay.Route route) {
     Inference.Account account =
         new Inference<>(part, history, ids, accused).account(cause, route, part.equals(model));
-    Cause why = account.cause();
+    Inference.Account stated = withinCore(part, history, ids, account);
+    Cause why = stated.cause();
     int[] prefix = account.route().order();
     Replay<S> replay = Replay.of(model, history, account.route());
-    Narrator narrator = new Narrator(part, history).inferring(account.inferred());
+    Narrator narrator = new Narrator(part, history).inferring(stated.inferred());
+    int blamed = narrator.blamed(accused, why.decisive(), core);
     IntStream told =
         isMinimal || core.length <= STORY_MAX ? Arrays.stream(core) : IntStream.empty();
     int[] story =
-        IntStream.concat(told, IntStream.of(accused, why.decisive(), why.source()))
+        IntStream.concat(told, IntStream.of(accused, blamed, why.decisive(), why.source()))
             .filter(id -> id >= 0)
             .sorted()
             .distinct()
             .toArray();
+    narrator = narrator.about(story);
     return new Counterexample(
         why.violation(),
-        narrator.summary(accused, why.reason(), why.decisive()),
-        narrator.steps(story, accused, why.reason(), why.decisive(), why.source()),
-        why.decisive(),
+        narrator.summary(accused, why.reason(), why.decisive(), core),
+        narrator.steps(story, accused, why.reason(), why.decisive(), why.source(), blamed),
+        blamed,
         core,
         isMinimal,
         new GoodPrefix(prefix, replay.describe()),
         replay.refusals(history, ids, prefix, history.returnedAt(accused)),
-        account.inferred());
+        stated.inferred());
+  }
+
+  /**
+   * The longest order may end with operations that only overlap the accused one. If the state
+   * before them is due to an operation of the core, that state explains more.
+   */
+  private <S> Inference.Account withinCore(
+      Model<S> model, History history, int[] ids, Inference.Account longest) {
+    Cause why = longest.cause();
+    Replay.Route route = longest.route();
+    for (int cuts = 0; cuts < CUTS_MAX && why.decisive() >= 0 && !isInCore(why); cuts++) {
+      int decisive = why.decisive();
+      route = route.with(Arrays.stream(route.order()).takeWhile(id -> id != decisive).toArray());
+      why = Causes.after(model, history, ids, route, accused).orElse(Cause.NO_ORDER);
+      if (isInCore(why) && why.violation() == longest.cause().violation()) {
+        return new Inference<>(model, history, ids, accused).account(why, route, false);
+      }
+    }
+    return longest;
+  }
+
+  private boolean isInCore(Cause why) {
+    return Arrays.binarySearch(core, why.decisive()) >= 0;
   }
 }

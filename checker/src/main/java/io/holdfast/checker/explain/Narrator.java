@@ -11,7 +11,10 @@ import io.holdfast.checker.verdict.Evidence.Moment;
 import io.holdfast.checker.verdict.Evidence.Refusal;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -46,12 +49,16 @@ public final class Narrator {
   /** Id of the operation of unknown outcome that the contradiction rests on, or -1. */
   private final int inferred;
 
+  /** Whether microseconds would make different times look equal. */
+  private final boolean needsNanos;
+
   /** Describes this history's operations in the model's words. */
   public Narrator(Model<?> model, History history) {
-    this(model, history, -1);
+    this(model, history, -1, false);
   }
 
-  private Narrator(Model<?> model, History history, int inferred) {
+  private Narrator(Model<?> model, History history, int inferred, boolean needsNanos) {
+    this.needsNanos = needsNanos;
     this.inferred = inferred;
     this.model = model;
     this.history = history;
@@ -61,7 +68,20 @@ public final class Narrator {
 
   /** The same for a contradiction that rests on this operation of unknown outcome; -1 for none. */
   public Narrator inferring(int id) {
-    return new Narrator(model, history, id);
+    return new Narrator(model, history, id, needsNanos);
+  }
+
+  /** The same with enough digits to tell the times of these operations apart. */
+  public Narrator about(int[] ids) {
+    Map<Long, Long> byMicro = new HashMap<>();
+    boolean collide = false;
+    for (int id : ids) {
+      for (long nanos : new long[] {history.invokedNanos(id), history.returnedNanos(id)}) {
+        Long other = byMicro.put((nanos - start) / NANOS_PER_MICRO, nanos);
+        collide |= other != null && other != nanos;
+      }
+    }
+    return new Narrator(model, history, inferred, collide);
   }
 
   /** The process and its operation, without times. */
@@ -109,7 +129,7 @@ public final class Narrator {
   /** Microseconds would not tell the call of a shorter operation from its return. */
   private String time(int id, long nanos) {
     long duration = history.returnedNanos(id) - history.invokedNanos(id);
-    return !isBrief && duration > 0 && duration < NANOS_PER_MICRO
+    return !isBrief && (needsNanos || (duration > 0 && duration < NANOS_PER_MICRO))
         ? BigDecimal.valueOf(nanos - start, 9).toPlainString() + " s"
         : time(nanos);
   }
@@ -128,12 +148,42 @@ public final class Narrator {
         + " s";
   }
 
+  /** The time of a mark. */
+  String moment(long nanos) {
+    return history.isTimed() ? time(nanos) : "event " + nanos;
+  }
+
+  /**
+   * The operation that the headline blames: the decisive one if it is in the core or inferred, and
+   * otherwise the core's latest besides the accused one, or -1.
+   */
+  public int blamed(int accused, int decisive, int[] core) {
+    return decisive < 0
+            || decisive == inferred
+            || Arrays.stream(core).anyMatch(id -> id == decisive)
+        ? decisive
+        : Arrays.stream(core)
+            .filter(id -> id != accused && history.outcome(id) != Outcome.UNKNOWN)
+            .max()
+            .orElse(-1);
+  }
+
   /** The contradiction and its reason in one sentence; the decisive operation may be -1. */
-  public String summary(int accused, String reason, int decisive) {
-    String cause =
-        decisive < 0 || decisive == inferred
-            ? ""
-            : " (" + inSentence(who(decisive) + asked(decisive)) + ", " + when(decisive) + ")";
+  public String summary(int accused, String reason, int decisive, int[] core) {
+    int blamed = blamed(accused, decisive, core);
+    String cause = "";
+    if (blamed >= 0 && blamed != inferred) {
+      String request = inSentence(who(blamed) + asked(blamed));
+      cause =
+          blamed == decisive
+              ? " (" + request + ", " + when(blamed) + ")"
+              : "; it contradicts "
+                  + request
+                  + " ("
+                  + when(blamed)
+                  + ")"
+                  + (core.length > 2 ? " together with " + (core.length - 2) + " more" : "");
+    }
     return impossible(full(accused), accused, reason) + cause + assumption() + ".";
   }
 

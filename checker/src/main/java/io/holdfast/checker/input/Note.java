@@ -147,7 +147,9 @@ public record Note(Kind kind, long count, String text) {
     /** A valid verdict relies on leases that expired; it counts the grants that followed them. */
     EXPIRIES("$examples"),
     /** The units under which a history of leases was not found valid. */
-    UNITS("$examples");
+    UNITS("$examples"),
+    /** A valid verdict that does not hold, or could not be confirmed, if bare TTLs are seconds. */
+    ASSUMED_TTL_UNIT("$examples");
 
     private final String sentence;
     private final String option;

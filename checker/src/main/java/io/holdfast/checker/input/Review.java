@@ -15,6 +15,7 @@ import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Semaphore;
 import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -38,6 +39,7 @@ public final class Review {
   /** The form of the model that judges this history. */
   private Model<?> form;
 
+  private final @Nullable Note warning;
   private volatile @Nullable Notes allNotes;
 
   /**
@@ -62,11 +64,20 @@ public final class Review {
     this.model = model;
     this.pass = pass;
     form = model;
+    warning = null;
     History made =
         model instanceof BuiltIn<?> builtIn
             ? forBuiltIn(builtIn)
             : model.usesRecordedValues() ? asRecorded() : ReleasedForm.forModel(pass, model);
     history = made.withSource(new Source(this));
+  }
+
+  private Review(Review plain, Note warning) {
+    model = plain.model;
+    pass = plain.pass;
+    form = plain.form;
+    this.warning = warning;
+    history = plain.history.withSource(new Source(this));
   }
 
   /**
@@ -167,6 +178,25 @@ public final class Review {
   /** The units in which the times and the TTLs were read. */
   public Units units() {
     return pass.units();
+  }
+
+  /** Whether a TTL may lack its unit. In Java, a {@link LockValue} names it, but a map does not. */
+  public boolean assumesTtlUnit() {
+    return pass.recording.format != null
+        ? !pass.ttlsStated
+        : !pass.ttlsStated
+            && pass.recording.history.operations().stream()
+                .anyMatch(it -> it.input() instanceof Map || it.output() instanceof Map);
+  }
+
+  /** The same reading with a {@link #warning}. Only the checker may use this. */
+  public Review withWarning(Note note) {
+    return new Review(this, note);
+  }
+
+  /** In the review of a judgement, an assumption that decides the verdict; show it first. */
+  public Optional<Note> warning() {
+    return Optional.ofNullable(warning);
   }
 
   /** The options that select this reading. */

@@ -10,6 +10,7 @@ import io.holdfast.checker.input.Note;
 import io.holdfast.checker.input.Review;
 import io.holdfast.checker.input.Review.Alternative;
 import io.holdfast.checker.input.Units;
+import io.holdfast.checker.model.Model;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Verdict;
 import java.math.BigDecimal;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * Says under which units a verdict about leases holds, and doubts default units that the history
@@ -42,6 +44,7 @@ public final class LeaseUnits {
   /** The notes of the review, and one about expiry if the verdict relies on that. */
   public static List<Note> notes(Review review, Verdict verdict) {
     List<Note> notes = new ArrayList<>(review.notes());
+    review.warning().ifPresent(warning -> notes.add(0, warning));
     if (review.hasLeases()) {
       LeaseUnits leases = new LeaseUnits(review, verdict);
       (verdict.conclusion() == Conclusion.VALID ? leases.ofExpiries() : leases.ofLengths())
@@ -67,6 +70,46 @@ public final class LeaseUnits {
                     leases.reading(leases.units, ", although " + doubt.figures()),
                     leases.reading(doubt.likely(), "")))
         .orElse(List.of());
+  }
+
+  /**
+   * The history with TTLs in seconds, if it is valid by expiries and has a bare TTL below 1,000.
+   */
+  public static Optional<Review> inSeconds(Model<?> model, Review review, Verdict verdict) {
+    History history = review.history();
+    if (!review.hasLeases()
+        || verdict.conclusion() != Conclusion.VALID
+        || shortLeases(history).findAny().isEmpty()
+        || !review.assumesTtlUnit()
+        || new LeaseUnits(review, verdict).expiries.expired() == 0) {
+      return Optional.empty();
+    }
+    Review other = Review.of(model, history, review.options().withTtlUnit(SECONDS));
+    // A TTL that names its unit is the same in both.
+    return shortLeases(history)
+            .anyMatch(id -> other.history().outputTtlMillis(id) != history.outputTtlMillis(id))
+        ? Optional.of(other)
+        : Optional.empty();
+  }
+
+  private static IntStream shortLeases(History history) {
+    return IntStream.range(0, history.size())
+        .filter(id -> history.outputTtlMillis(id) > 0 && history.outputTtlMillis(id) < STEP);
+  }
+
+  /** The warning for a valid history that has this other conclusion {@link #inSeconds}. */
+  public static Note warning(Conclusion inSeconds) {
+    return new Note(
+        Note.Kind.ASSUMED_TTL_UNIT,
+        1,
+        "this verdict assumes that a bare ttl is in milliseconds; in seconds, the history is "
+            + (inSeconds == Conclusion.INVALID ? "invalid" : "undecided")
+            + ". State the unit with --ttl-unit ms or --ttl-unit s");
+  }
+
+  /** The review's units as one of several readings. */
+  public static Alternative readingOf(Review review) {
+    return new Alternative(review.units().text(), review.units().options(), review.options());
   }
 
   private Alternative reading(Units chosen, String remark) {

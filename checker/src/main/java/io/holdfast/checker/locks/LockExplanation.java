@@ -78,14 +78,18 @@ public final class LockExplanation<S> {
     }
     PartitionSearch.Core core = core(involved, soon);
     int decisive = decisive();
-    int[] story = involved.stream().mapToInt(Integer::intValue).toArray();
     int inferred = decisive >= 0 && history.outcome(decisive) == Outcome.UNKNOWN ? decisive : -1;
-    Narrator teller = narrator.inferring(inferred);
+    int blamed = narrator.inferring(inferred).blamed(ids[accused], decisive, core.ids());
+    if (blamed >= 0) {
+      involved.add(blamed);
+    }
+    int[] story = involved.stream().mapToInt(Integer::intValue).toArray();
+    Narrator teller = narrator.inferring(inferred).about(story);
     return new Counterexample(
         violation,
-        teller.summary(ids[accused], reason, decisive),
-        teller.steps(story, ids[accused], reason, decisive),
-        decisive,
+        teller.summary(ids[accused], reason, decisive, core.ids()),
+        teller.steps(story, ids[accused], reason, decisive, blamed),
+        blamed,
         core.ids(),
         core.proven(),
         new GoodPrefix(prefix, replay.describe()),

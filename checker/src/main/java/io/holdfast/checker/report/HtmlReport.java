@@ -2,9 +2,9 @@ package io.holdfast.checker.report;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.holdfast.checker.explain.Faults;
 import io.holdfast.checker.explain.Narrator;
 import io.holdfast.checker.history.History;
-import io.holdfast.checker.history.Mark;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note;
@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,6 +58,10 @@ public final class HtmlReport {
   private final ReportContext context;
   private final List<String> notes;
   private final boolean unchecked;
+  private final String warning;
+
+  /** The page's times count from here, because its numbers cannot hold nanoseconds since 1970. */
+  private final long originNanos;
 
   private HtmlReport(History history, Verdict verdict, Model<?> model, ReportContext context) {
     Review review = Review.of(model, history);
@@ -66,6 +71,8 @@ public final class HtmlReport {
             ? LeaseUnits.notes(review, verdict).stream().map(Note::text).toList()
             : context.notes();
     unchecked = review.hasUncheckedResults();
+    warning = review.warning().map(Note::text).orElse("");
+    originNanos = this.history.originNanos();
     this.verdict = verdict;
     this.model = review.formOf(model);
     this.context = context;
@@ -110,7 +117,7 @@ public final class HtmlReport {
       writeProcessNames(json, operations);
       writeOperations(json, operations, inferred(partitions));
       writeDetails(json, partitions, operations);
-      writeMarks(json);
+      writeBands(json, partitions);
       json.writeFieldName("plots");
       Plots.write(json, history);
       json.writeEndObject();
@@ -126,8 +133,15 @@ public final class HtmlReport {
       writeRow(json, fact.name(), fact.value());
     }
     json.writeEndArray();
+    json.writeStringField("warning", warning);
+    json.writeNumberField("origin", originNanos);
     json.writeFieldName("notes");
-    writeRow(json, notes.stream().map(note -> shorten(note, SENTENCE_MAX)).toArray());
+    writeRow(
+        json,
+        notes.stream()
+            .filter(note -> !note.equals(warning))
+            .map(note -> shorten(note, SENTENCE_MAX))
+            .toArray());
     json.writeStringField(
         "conclusion",
         context.conclusion().isEmpty() ? verdict.conclusion().word() : context.conclusion());
@@ -252,8 +266,8 @@ public final class HtmlReport {
           history.functionId(id),
           history.keyId(id),
           operation.outcome().name().toLowerCase(Locale.ROOT),
-          operation.invokedNanos(),
-          returned ? operation.returnedNanos() : null,
+          operation.invokedNanos() - originNanos,
+          returned ? operation.returnedNanos() - originNanos : null,
           shorten(history.withRecordedName(id, model.describe(operation)))
               + (inferred.get(id) ? Narrator.INFERRED : ""),
           history.invokedLine(id),
@@ -295,16 +309,28 @@ public final class HtmlReport {
     writeRow(json, texts.keySet().toArray());
   }
 
-  private void writeMarks(JsonGenerator json) throws IOException {
-    json.writeArrayFieldStart("marks");
-    List<Mark> marks = history.marks();
-    for (Mark mark : marks.subList(0, Math.min(MARKS_MAX, marks.size()))) {
+  /** If there are too many, those nearest to the first violation. */
+  private void writeBands(JsonGenerator json, List<PartitionVerdict> partitions)
+      throws IOException {
+    long focus =
+        !partitions.isEmpty() && partitions.get(0).evidence() instanceof Evidence.Counterexample why
+            ? history.invokedNanos(why.accused())
+            : originNanos;
+    List<Faults.Span> nearest =
+        Faults.spans(history).stream()
+            .sorted(
+                Comparator.comparingLong(
+                    it -> Math.max(it.fromNanos(), focus) - Math.min(it.toNanos(), focus)))
+            .limit(MARKS_MAX)
+            .sorted(Comparator.comparingLong(Faults.Span::fromNanos))
+            .toList();
+    json.writeArrayFieldStart("bands");
+    for (Faults.Span span : nearest) {
       writeRow(
           json,
-          mark.timeNanos(),
-          shorten(mark.process()),
-          shorten(mark.function()),
-          shorten(mark.detail()));
+          span.fromNanos() - originNanos,
+          span.toNanos() == Faults.NEVER ? null : span.toNanos() - originNanos,
+          shorten(span.label()));
     }
     json.writeEndArray();
   }

@@ -82,7 +82,6 @@ final class Plots {
 
   private void write(JsonGenerator json) throws IOException {
     json.writeStartObject();
-    json.writeNumberField("start", startNanos);
     json.writeNumberField("slice", sliceNanos);
     for (Outcome outcome : Outcome.values()) {
       json.writeFieldName(outcome.name().toLowerCase(Locale.ROOT));

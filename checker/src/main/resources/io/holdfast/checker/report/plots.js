@@ -83,7 +83,7 @@ class Plots {
 
   frame(context, area, title, series, slices) {
     const span = this.data.slice * slices;
-    const x = (time) => area.left + ((time - this.data.start) / span) * (area.right - area.left);
+    const x = (time) => area.left + (time / span) * (area.right - area.left);
     for (const band of this.bands) {
       context.fillStyle = colour("mark-soft");
       const from = Math.max(area.left, x(band.from));
@@ -109,7 +109,7 @@ class Plots {
     for (let tick = 0; tick <= span; tick += step) {
       const text = format(tick);
       const half = context.measureText(text).width / 2;
-      const at = Math.min(x(this.data.start + tick), area.right - half);
+      const at = Math.min(x(tick), area.right - half);
       context.fillText(text, at, area.bottom + 15);
     }
   }

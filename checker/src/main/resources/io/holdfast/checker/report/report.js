@@ -3,8 +3,8 @@
 const WORDS = { ok: "done", fail: "refused", not_done: "not checked", unknown: "outcome unknown" };
 
 function describeLines(o, timed) {
-  const from = formatSpan(o.invoked - origin, timed);
-  const to = o.returned === null ? "never completed" : "answered " + formatSpan(o.returned - origin, timed);
+  const from = formatMoment(o.invoked);
+  const to = o.returned === null ? "never completed" : "answered " + formatMoment(o.returned);
   const lines = [
     "#" + o.id + "  " + (o.process < 0 ? "service" : "process " + o.client) + ": " + o.text,
     "asked " + from + ", " + to + (o.returned === null ? "" : " (took " + formatSpan(o.returned - o.invoked, timed) + ")"),
@@ -42,11 +42,10 @@ const byId = new Map(operations.map((o) => [o.id, o]));
 for (const [id, error, fields] of data.details) {
   Object.assign(byId.get(id), { error: data.detailTexts[error], fields: data.detailTexts[fields] });
 }
-const origin = data.timed ? data.plots.start : 0;
-const end = data.plots.start + data.plots.slice * data.plots.ok.length;
-const bands = faultBands(data.marks, end);
+const formatMoment = momentFormat(operations.flatMap((o) => [o.invoked, o.returned ?? o.invoked]), data.timed);
+const end = data.plots.slice * data.plots.ok.length;
+const bands = data.bands.map(([from, to, name]) => ({ from, to: to ?? Math.max(from, end), name }));
 const timeline = new Timeline(document.getElementById("timeline"), data.timed, showDetails);
-timeline.origin = origin;
 const plots = new Plots(data.plots, bands, data.timed);
 let current = null;
 
@@ -69,9 +68,12 @@ function writeHead() {
     data.partitionCount.toLocaleString("en") + (data.partitionCount === 1 ? " object" : " objects") +
     " · checked in " + formatSpan(data.elapsedMillis * 1e6, true) +
     (data.unchecked ? " · some results were not checked" : "");
+  document.getElementById("warning").hidden = !data.warning;
+  document.getElementById("warning-text").textContent = data.warning;
   document.getElementById("notes").hidden = data.notes.length === 0;
   document.getElementById("note-list").append(...data.notes.map((note) => element("li", { textContent: note })));
   document.getElementById("command").textContent = data.command;
+  document.getElementById("command").parentElement.hidden = !data.command;
   document.getElementById("facts").append(
     ...data.facts.map(([name, value]) =>
       element("tr", {}, element("th", { scope: "row", textContent: name }), element("td", { textContent: value })))
@@ -153,8 +155,8 @@ function operationTable(ids, heading, reasons) {
       element("td", { className: "short", textContent: o.id }),
       element("td", { className: "short", textContent: o.process < 0 ? "service" : o.client }),
       withRecorded("td", o.text, o),
-      element("td", { className: "short time", textContent: formatSpan(o.invoked - origin, data.timed) }),
-      element("td", { className: "short time", textContent: o.returned === null ? "never" : formatSpan(o.returned - origin, data.timed) }));
+      element("td", { className: "short time", textContent: formatMoment(o.invoked) }),
+      element("td", { className: "short time", textContent: o.returned === null ? "never" : formatMoment(o.returned) }));
     if (reasons) row.append(element("td", { textContent: reasons[index] }));
     activate(row, () => timeline.pick(o));
     table.append(row);
@@ -252,8 +254,8 @@ function saveHistory() {
   const lines = [];
   for (const o of operations) {
     const base = { process: o.process, f: o.function, key: o.key, value: o.text };
-    lines.push({ ...base, type: "invoke", time: o.invoked });
-    if (o.returned !== null) lines.push({ ...base, type: o.outcome === "unknown" ? "info" : o.outcome, time: o.returned });
+    lines.push({ ...base, type: "invoke", time: data.origin + o.invoked });
+    if (o.returned !== null) lines.push({ ...base, type: o.outcome === "unknown" ? "info" : o.outcome, time: data.origin + o.returned });
   }
   lines.sort((a, b) => a.time - b.time);
   const text = lines.map((line, index) => JSON.stringify({ ...line, index })).join("\n") + "\n";

@@ -56,25 +56,13 @@ function tickDistance(span, most) {
   return 10 * power;
 }
 
-/** Pairs of marks that begin and end a fault; a fault without an end lasts to the end of the run. */
-function faultBands(marks, end) {
-  const open = new Map();
-  const bands = [];
-  const beginnings = /(start|begin|inject|kill|pause|stop|cut|isolate|partition)/;
-  const endings = /(heal|end|resume|recover|restart|start$|stop$|clear|continue)/;
-  for (const [time, process, name, detail] of marks) {
-    const base = name.replace(/[-_ ]?(start|stop|begin|end|inject|heal|resume)$/i, "");
-    if (open.has(base) && endings.test(name)) {
-      bands.push({ from: open.get(base), to: time, name: base });
-      open.delete(base);
-    } else if (beginnings.test(name) && base !== name) {
-      open.set(base, time);
-    } else {
-      bands.push({ from: time, to: time, name: (name + " " + detail).trim() });
-    }
-  }
-  for (const [name, from] of open) bands.push({ from, to: end, name });
-  return bands;
+/** Formats points in time in one unit, with enough decimals that no two of these look equal. */
+function momentFormat(times, timed) {
+  const sorted = [...new Set(times)].sort((a, b) => a - b);
+  const last = sorted[sorted.length - 1];
+  let step = last >= 1e9 ? 1e6 : 1e3;
+  while (step > 1 && sorted.some((time, i) => time - sorted[i - 1] < step)) step /= 1000;
+  return axisFormat(0, last, step, timed);
 }
 
 /** Pixels between two moments of the compressed axis, and the most that a label may claim. */
@@ -421,7 +409,6 @@ class Timeline {
 
   /** The marks of the axis, each a position and a text: round times, or times of events if compressed. */
   ticks() {
-    const origin = this.timed ? this.origin || 0 : 0;
     const most = Math.max(2, this.width() / 110);
     const ticks = [];
     if (this.compressed) {
@@ -429,15 +416,16 @@ class Timeline {
       let next = this.from;
       for (let i = floorIndex(positions, this.from); i < positions.length && positions[i] <= this.to; i++) {
         if (positions[i] < next) continue;
-        ticks.push([positions[i], formatSpan(times[i] - origin, this.timed)]);
+        ticks.push([positions[i], times[i]]);
         next = positions[i] + (this.to - this.from) / most;
       }
-      return ticks;
+      const moment = momentFormat(ticks.map(([, time]) => time), this.timed);
+      return ticks.map(([position, time]) => [position, moment(time)]);
     }
     const step = tickDistance(this.to - this.from, most);
-    const format = axisFormat(this.from - origin, this.to - origin, step, this.timed);
-    for (let tick = Math.ceil((this.from - origin) / step) * step; tick <= this.to - origin; tick += step) {
-      ticks.push([tick + origin, format(tick)]);
+    const format = axisFormat(this.from, this.to, step, this.timed);
+    for (let tick = Math.ceil(this.from / step) * step; tick <= this.to; tick += step) {
+      ticks.push([tick, format(tick)]);
     }
     return ticks;
   }

@@ -2,10 +2,16 @@ package io.holdfast.checker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Writes generated runs of a lock with leases in each combination of units. */
 class LeaseUnitsTest {
@@ -46,6 +52,46 @@ class LeaseUnitsTest {
     }
     System.out.println("Without stated units: " + counts);
     assertThat(counts).containsKeys("correct exits 0", "broken exits 1", "broken exits 2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "30,false,50,'',0,true",
+    "30,true,50,'',0,true",
+    "30,true,50,--strict-results,0,true",
+    "30,false,50,--strict-results,2,false",
+    "30,false,50,--strict-results --ttl-unit ms,0,false",
+    "30,false,50,--ttl-unit s,1,false",
+    "\"30ms\",false,50,--strict-results,0,false",
+    "30,true,31000,'',0,false",
+    "999,false,1100,'',0,true",
+    "1000,false,1100,'',0,false"
+  })
+  void aPassThatNeedsMillisecondsSaysSoFirst(
+      String ttl,
+      boolean tokens,
+      int secondGrantMillis,
+      String options,
+      int code,
+      boolean warns,
+      @TempDir Path folder)
+      throws IOException {
+    String grant =
+        "{'client':%d,'op':'tryAcquire','input':{'ttl':%s},'output':%s,'call_ms':%d,'return_ms':%4$d}%n";
+    String history =
+        grant.formatted(1, ttl, tokens ? "{'token':1}" : true, 0)
+            + grant.formatted(2, ttl, tokens ? "{'token':2}" : true, secondGrantMillis);
+    Path report = folder.resolve("report.html");
+    Said said =
+        Said.of(
+            "--model leased-lock --report " + report + " " + options, history.replace('\'', '"'));
+    assertThat(said.code()).as(said.text()).isEqualTo(code);
+    assertThat(said.text().startsWith("ambiguous")).isEqualTo(code == 2);
+    assertThat(said.text().lines().toList().get(1).matches("  warning: .*invalid.*--ttl-unit.*"))
+        .as(said.text())
+        .isEqualTo(warns);
+    assertThat(Files.readString(report).contains("\"warning\":\"this verdict assumes"))
+        .isEqualTo(warns);
   }
 
   /** Each client has waited longer than its TTL, and they are served last to first. */

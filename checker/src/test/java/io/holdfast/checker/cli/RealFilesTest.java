@@ -174,8 +174,10 @@ class RealFilesTest {
     Files.createSymbolicLink(folder.resolve("store/latest"), second);
     assertThat(run(stream(""), "--report", at("why.html"), at("store"))).isEqualTo(1);
     assertThat(out.toString(UTF_8).lines().filter(line -> line.contains("history.txt"))).hasSize(2);
-    assertThat(folder.resolve("why-run1-history.txt.html")).content().contains("stale read");
-    assertThat(folder.resolve("why-run2-history.txt.html")).content().doesNotContain("stale read");
+    assertThat(folder.resolve("why-run1-history.txt.html")).content().contains("never written");
+    assertThat(folder.resolve("why-run2-history.txt.html"))
+        .content()
+        .doesNotContain("never written");
     assertThat(run(stream(""), at("store/latest"))).isZero();
   }
 
@@ -211,7 +213,8 @@ class RealFilesTest {
             .getDocumentElement();
     assertThat(Stream.of("tests", "failures", "errors").map(suite::getAttribute))
         .containsExactly("3", "1", "1");
-    assertThat(suite.getElementsByTagName("failure").item(0).getTextContent()).contains("stale");
+    assertThat(suite.getElementsByTagName("failure").item(0).getTextContent())
+        .contains("never written");
     assertThat(run(stream(""), "--junit", bad, bad)).isEqualTo(2);
     assertThat(Path.of(bad)).hasContent(INVALID);
   }

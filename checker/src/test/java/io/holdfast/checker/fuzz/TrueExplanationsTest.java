@@ -16,6 +16,7 @@ import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
 import io.holdfast.checker.verdict.Evidence.Moment;
+import io.holdfast.checker.verdict.Violation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -85,7 +86,10 @@ class TrueExplanationsTest {
     builder.invoke(1, "read", "", null, additions);
     builder.ok(1, 7L, additions);
     assertThat(explained(Models.named("counter"), builder.build(), true).orElseThrow().summary())
-        .contains("the counter is " + 6 * additions + " (process 0's add 7");
+        .contains(
+            "the counter is "
+                + 6 * additions
+                + (additions == 2 ? "; it contradicts process 0's add 5" : "."));
   }
 
   @Test
@@ -162,13 +166,38 @@ class TrueExplanationsTest {
     String caption = why.steps().get(why.steps().size() - 1).caption();
     String reason = why.inferred() < 0 ? caption : caption.substring("inferred: ".length());
     judgeInference(history, reason, why);
-    S state = states.iterator().next();
+    if (why.decisive() >= 0 && why.decisive() != why.inferred()) {
+      assertThat(why.minimal()).as("the counterexample").contains(why.decisive());
+    }
+    // The reason may speak of an earlier state, if no operation since then precedes the accused
+    // one.
+    for (int end = prefix.size(); ; end--) {
+      try {
+        judgeReason(model, history, prefix.subList(0, end), reason, why);
+        return;
+      } catch (AssertionError e) {
+        if (end == 0 || prefix.get(end - 1).returnedAt() < accused.invokedAt()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** The operation to which the summary ascribes the state, or -1. */
+  private static int originOfState(Counterexample why) {
+    return why.summary().contains("; it contradicts ") ? -1 : why.decisive();
+  }
+
+  private static <S> void judgeReason(
+      Model<S> model, History history, List<Operation> prefix, String reason, Counterexample why) {
+    Operation accused = history.operation(why.accused());
+    S state = statesAfter(model, prefix).iterator().next();
     if (WHOLE.contains(model.name())
         || model.name().equals("set")
         || model.name().equals("queue")) {
       assertThat(prefix).containsAll(predecessors(model, history, accused));
       assertThat(model.step(state, accused)).isInstanceOf(Step.Refused.class);
-      if (why.decisive() >= 0) {
+      if (originOfState(why) >= 0) {
         assertThat(prefix).contains(history.operation(why.decisive()));
       }
     }
@@ -182,7 +211,7 @@ class TrueExplanationsTest {
       case "set" -> judgeSet(prefix, reason);
       default -> {
         judgeHolder(history, reason);
-        judgeNeverReleased(history, reason, why.decisive());
+        judgeNeverReleased(history, reason, why);
       }
     }
   }
@@ -245,8 +274,13 @@ class TrueExplanationsTest {
   private static void judgeRegister(
       Model<?> model, History history, List<Operation> prefix, Counterexample why) {
     List<Operation> writes = prefix.stream().filter(it -> !model.isReadOnly(it)).toList();
-    assertThat(why.decisive())
-        .isEqualTo(writes.isEmpty() ? -1 : writes.get(writes.size() - 1).id());
+    int last = writes.isEmpty() ? -1 : writes.get(writes.size() - 1).id();
+    if (last < 0 || originOfState(why) >= 0) {
+      assertThat(why.decisive()).isEqualTo(last);
+    } else {
+      assertThat(why.contradicting()).contains(last);
+      assertThat(why.minimal()).doesNotContain(last);
+    }
     Operation accused = history.operation(why.accused());
     if (accused.function().equals("read") && accused.output() != null) {
       List<Integer> sources =
@@ -263,6 +297,7 @@ class TrueExplanationsTest {
               sources.isEmpty() || Arrays.stream(why.contradicting()).anyMatch(sources::contains))
           .as("one of the writes %s is shown", sources)
           .isTrue();
+      assertThat(why.violation() == Violation.READ_OF_NOTHING).isEqualTo(sources.isEmpty());
     }
   }
 
@@ -270,7 +305,7 @@ class TrueExplanationsTest {
       Model<?> model, History history, String reason, Counterexample why) {
     Matcher stated = Pattern.compile("register (\\S+) holds (\\S+)$").matcher(reason);
     assertThat(stated.find()).isTrue();
-    if (why.decisive() >= 0) {
+    if (originOfState(why) >= 0) {
       assertThat(model.describe(history.operation(why.decisive())).replace("write", "w"))
           .containsPattern("w\"?, ?" + stated.group(1) + ", ?" + stated.group(2) + "]");
     }
@@ -304,9 +339,9 @@ class TrueExplanationsTest {
     }
   }
 
-  private static void judgeNeverReleased(History history, String reason, int decisive) {
+  private static void judgeNeverReleased(History history, String reason, Counterexample why) {
     if (reason.endsWith("never released it")) {
-      Operation grant = history.operation(decisive);
+      Operation grant = history.operation(why.decisive());
       assertThat(history.operations())
           .filteredOn(it -> it.process() == grant.process() && it.invokedAt() > grant.invokedAt())
           .filteredOn(it -> it.function().equals("release") && it.outcome() == Outcome.OK)

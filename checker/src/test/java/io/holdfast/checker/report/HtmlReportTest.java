@@ -97,6 +97,7 @@ class HtmlReportTest {
         dynamicTest("the order is a line through the bars", this::orderIsALine),
         dynamicTest("keyboard, wheel and search move the timeline", this::timelineIsUsable),
         dynamicTest("every bar of a sparse run has its label", this::sparseRunIsLabelled),
+        dynamicTest("close times differ, also since 1970", this::closeTimesDiffer),
         dynamicTest("no size of window makes the page scroll sideways", this::everySizeFits));
   }
 
@@ -198,6 +199,18 @@ class HtmlReportTest {
     browser.evaluate("document.getElementById('true-time').click()");
     assertThat(browser.evaluate(unlabelled)).isNotEqualTo("0");
     assertThat(browser.complaints()).isEmpty();
+  }
+
+  private void closeTimesDiffer() throws Exception {
+    long epoch = 1_700_000_000_000_000_000L;
+    HistoryBuilder builder = new HistoryBuilder();
+    builder.mark("harness", "origin", "", epoch);
+    builder.invoke(0, "write", "", 1, epoch + 11_538_000_010L);
+    builder.ok(0, null, epoch + 11_538_000_020L);
+    Browser browser = browse();
+    browser.visit(write(builder.build(), valid("", 0)).toUri(), 1280, 900);
+    assertThat(browser.evaluate("operationTable([0]).textContent"))
+        .contains("11.538000010 s", "11.538000020 s");
   }
 
   private void everySizeFits() throws Exception {

@@ -1,0 +1,241 @@
+package io.holdfast.checker.explain;
+
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.Mark;
+import io.holdfast.checker.time.Deadline;
+import io.holdfast.checker.verdict.Evidence;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Pairs the marks that begin and end faults. A mark's name is a verb and a subject, in any order,
+ * as in Jepsen's {@code start-partition} or the harness's {@code partition-start}. Jepsen records
+ * each mark twice, at its invocation and its completion; a fault lasts from the first to the last.
+ */
+public final class Faults {
+  /** The process whose marks are faults. Those of other processes are only drawn. */
+  public static final String NEMESIS = "nemesis";
+
+  /** The end of a fault that was never healed. */
+  public static final long NEVER = Long.MAX_VALUE;
+
+  private static final int NAMED_MAX = 4;
+  private static final int DETAIL_MAX = 60;
+  private static final Set<String> STARTS = Set.of("start", "begin", "inject");
+  private static final Set<String> STOPS = Set.of("stop", "end", "heal");
+
+  /** The verbs that name a fault, by the verb that ends it. */
+  private static final Map<String, Set<String>> UNDONE =
+      Map.of(
+          "start", Set.of("kill", "crash"),
+          "restart", Set.of("kill", "crash", "drop"),
+          "resume", Set.of("pause"),
+          "reset", Set.of("bump", "strobe"),
+          "heal", Set.of("partition", "isolate", "cut"));
+
+  /**
+   * The time for which a mark holds; that of an unpaired one is an instant.
+   *
+   * @param label its name and recorded value
+   * @param isFault whether the nemesis caused something, rather than healed it
+   */
+  public record Span(String label, long fromNanos, long toNanos, boolean isFault) {
+    private Span until(long nanos) {
+      return new Span(label, fromNanos, nanos, isFault);
+    }
+  }
+
+  private record Name(String process, String whole, String verb, String subject) {
+    static Name of(Mark mark) {
+      List<String> words =
+          new ArrayList<>(List.of(mark.function().toLowerCase(Locale.ROOT).split("[-_ ]", -1)));
+      String whole = String.join("-", words);
+      int verb = 0;
+      for (int at = 1; at < words.size(); at++) {
+        verb = rank(words.get(at)) >= rank(words.get(verb)) ? at : verb;
+      }
+      return new Name(mark.process(), whole, words.remove(verb), String.join("-", words));
+    }
+
+    /** In {@code kill-stop}, the verb is the word of the higher rank. */
+    private static int rank(String word) {
+      if (STARTS.contains(word) || STOPS.contains(word)) {
+        return 3;
+      }
+      return UNDONE.containsKey(word)
+          ? 2
+          : UNDONE.values().stream().anyMatch(it -> it.contains(word)) ? 1 : 0;
+    }
+
+    boolean ends(Name fault) {
+      boolean stops =
+          STOPS.contains(verb)
+              && subject.equals(STARTS.contains(fault.verb) ? fault.subject : fault.whole);
+      boolean undoes =
+          UNDONE.getOrDefault(verb, Set.of()).contains(fault.verb)
+              && (subject.isEmpty() || subject.equals(fault.subject));
+      return process.equals(fault.process) && (stops || undoes);
+    }
+  }
+
+  private final List<Span> spans = new ArrayList<>();
+
+  /** The distinct names that may begin or end something. */
+  private final Set<Name> names = new HashSet<>();
+
+  private final Map<Name, Boolean> beginning = new HashMap<>();
+
+  /** The places of the spans that have not ended. */
+  private final Map<Name, Integer> open = new HashMap<>();
+
+  /** By process, its latest mark if a completion may still follow. */
+  private final Map<String, Invocation> invoked = new HashMap<>();
+
+  /** A mark, and the places of the spans that it began or ended. */
+  private record Invocation(Name name, List<Integer> places) {}
+
+  private Faults(List<Mark> marks) {
+    marks.stream().map(Name::of).filter(name -> Name.rank(name.verb()) > 0).forEach(names::add);
+    marks.forEach(this::add);
+  }
+
+  /** The spans of all marks, in the order of their beginnings. */
+  public static List<Span> spans(History history) {
+    return new Faults(history.marks()).spans;
+  }
+
+  private void add(Mark mark) {
+    Deadline.tick();
+    Name name = Name.of(mark);
+    boolean begins = beginning.computeIfAbsent(name, this::begins);
+    Invocation before = invoked.remove(mark.process());
+    if (before != null && before.name().equals(name)) {
+      for (int place : before.places()) {
+        Span span = spans.get(place);
+        if (!begins) {
+          spans.set(place, span.until(mark.timeNanos()));
+        } else if (!mark.detail().isEmpty()) {
+          spans.set(place, new Span(label(name, mark), span.fromNanos(), NEVER, span.isFault()));
+        }
+      }
+      return;
+    }
+    boolean isFault = mark.process().equals(NEMESIS);
+    List<Integer> places = new ArrayList<>();
+    if (!begins) {
+      open.keySet().stream()
+          .filter(name::ends)
+          .toList()
+          .forEach(fault -> places.add(open.remove(fault)));
+      places.forEach(place -> spans.set(place, spans.get(place).until(mark.timeNanos())));
+    } else if (open.putIfAbsent(name, spans.size()) == null) {
+      places.add(spans.size());
+      spans.add(new Span(label(name, mark), mark.timeNanos(), NEVER, isFault));
+    }
+    if (places.isEmpty()) {
+      boolean heals =
+          !begins && (STOPS.contains(name.verb()) || names.stream().anyMatch(name::ends));
+      spans.add(
+          new Span(
+              withDetail(mark.function(), mark),
+              mark.timeNanos(),
+              mark.timeNanos(),
+              isFault && !heals));
+    } else {
+      invoked.put(mark.process(), new Invocation(name, places));
+    }
+  }
+
+  /**
+   * Jepsen's {@code start} begins a fault if there is a {@code stop}, but also ends a {@code kill}.
+   */
+  private boolean begins(Name name) {
+    return names.stream().anyMatch(other -> other.ends(name))
+        || (STARTS.contains(name.verb()) && names.stream().noneMatch(name::ends));
+  }
+
+  private static String label(Name name, Mark mark) {
+    String subject = name.subject().isEmpty() ? name.process() : name.subject();
+    return withDetail(STARTS.contains(name.verb()) ? subject : mark.function(), mark);
+  }
+
+  private static String withDetail(String name, Mark mark) {
+    String detail = mark.detail();
+    return (name
+            + " "
+            + (detail.length() > DETAIL_MAX ? detail.substring(0, DETAIL_MAX) + "..." : detail))
+        .strip();
+  }
+
+  /**
+   * The counterexample with a first step that names the faults during its accused and decisive
+   * operations, or else the last one before. Without such a fault it stays as it is.
+   */
+  public static Evidence.Counterexample named(
+      Evidence.Counterexample why, History history, Narrator narrator) {
+    if (history.marks().isEmpty()) {
+      return why;
+    }
+    List<Span> begun =
+        spans(history).stream()
+            .filter(
+                span -> span.isFault() && span.fromNanos() <= history.returnedNanos(why.accused()))
+            .sorted(Comparator.comparingLong(Span::toNanos).reversed())
+            .toList();
+    if (begun.isEmpty()) {
+      return why;
+    }
+    List<String> active =
+        begun.stream()
+            .filter(
+                span ->
+                    overlaps(span, history, why.accused())
+                        || overlaps(span, history, why.decisive()))
+            .map(span -> described(span, narrator))
+            .toList();
+    String text =
+        active.isEmpty()
+            ? "Last fault before the violation: " + described(begun.get(0), narrator)
+            : "Active faults: "
+                + active.stream().limit(NAMED_MAX).collect(Collectors.joining("; "))
+                + (active.size() > NAMED_MAX
+                    ? "; and " + (active.size() - NAMED_MAX) + " more"
+                    : "");
+    List<Evidence.Moment> steps = new ArrayList<>(why.steps());
+    steps.add(0, new Evidence.Moment(-1, text, text + "."));
+    return new Evidence.Counterexample(
+        why.violation(),
+        why.summary(),
+        List.copyOf(steps),
+        why.decisive(),
+        why.minimal(),
+        why.minimalProven(),
+        why.prefix(),
+        why.refusals(),
+        why.inferred());
+  }
+
+  private static boolean overlaps(Span span, History history, int id) {
+    return id >= 0
+        && span.fromNanos() <= history.returnedNanos(id)
+        && history.invokedNanos(id) <= span.toNanos();
+  }
+
+  private static String described(Span span, Narrator narrator) {
+    String from = narrator.moment(span.fromNanos());
+    String when =
+        span.toNanos() == NEVER
+            ? "since " + from
+            : span.toNanos() == span.fromNanos()
+                ? "at " + from
+                : from + " to " + narrator.moment(span.toNanos());
+    return span.label() + " (" + when + ")";
+  }
+}
