@@ -91,6 +91,12 @@ public final class ValueSlot {
     recorded = replaced ? null : value;
   }
 
+  /** The same, but a user's model gets this very object, so that an {@code Integer} stays one. */
+  public void keep(@Nullable Object value) {
+    setPlain(PlainValues.of(value));
+    recorded = value;
+  }
+
   /** Holds a value that a reader made and nobody changes, so that it needs no copy. */
   public void setParsed(@Nullable Object value) {
     if (Literal.occursIn(value)) {

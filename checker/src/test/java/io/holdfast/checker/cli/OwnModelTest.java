@@ -91,10 +91,10 @@ class OwnModelTest {
 
   @Test
   void theManualQuotesTheExample() throws IOException {
-    String source = Files.readString(Path.of(SOURCE));
+    String source = Files.readString(Path.of(SOURCE).resolveSibling("CounterTest.java"));
     assertThat(Path.of("../docs/checker.md"))
         .content(UTF_8)
-        .contains(source.substring(source.indexOf("/**")));
+        .contains(source.substring(source.indexOf("import")));
   }
 
   @Test
