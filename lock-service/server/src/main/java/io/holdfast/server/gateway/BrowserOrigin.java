@@ -6,6 +6,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.HostAndPort;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
@@ -65,7 +67,8 @@ final class BrowserOrigin {
     if (origin == null || origin.isEmpty() || "same-origin".equals(call.header(SITE))) {
       return;
     }
-    if (!authority(origin).equals(lower(call.header(HttpHeaders.HOST)))
+    String site = authority(origin); // Empty for "null", which a sandboxed page of any site sends.
+    if ((site.isEmpty() || !site.equals(lower(host(call))))
         && !ofPeers(call.parts()).contains(origin)) {
       throw new HttpProblem(
           Reply.Failed.of(
@@ -74,6 +77,16 @@ final class BrowserOrigin {
               origin,
               "a browser may change locks and open the stream only from a peer's own pages"));
     }
+  }
+
+  /** HTTP/2 has {@code :authority} in place of the header {@code Host}. */
+  private static @Nullable String host(HttpCall call) {
+    HostAndPort named =
+        call.request().version() == HttpVersion.HTTP_2 ? call.request().authority() : null;
+    if (named == null) {
+      return call.header(HttpHeaders.HOST);
+    }
+    return named.port() < 0 ? named.host() : named.host() + ":" + named.port();
   }
 
   private static String authority(String origin) {

@@ -8,6 +8,7 @@ import io.holdfast.server.config.ClientCertificates;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.core.net.TrustOptions;
@@ -16,6 +17,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +58,8 @@ final class ServerOptions {
             .setInitialSettings(
                 new Http2Settings()
                     .setMaxConcurrentStreams(bounds.requestsPerConnection())
-                    .setMaxHeaderListSize(bounds.headerBytes()));
+                    // In HTTP/2, the URI is one of the headers.
+                    .setMaxHeaderListSize((long) bounds.headerBytes() + bounds.uriBytes()));
     if (settings.tls().isPresent()) {
       secure(options, secrets(settings.tls().get(), timeouts));
     }
@@ -67,6 +70,9 @@ final class ServerOptions {
     options
         .setSsl(true)
         .setUseAlpn(true)
+        // Vert.x serves only these versions, even to clients without ALPN, such as HAProxy's
+        // checks.
+        .setAlpnVersions(List.of(HttpVersion.HTTP_2, HttpVersion.HTTP_1_1, HttpVersion.HTTP_1_0))
         .setSslHandshakeTimeoutUnit(secrets.getSslHandshakeTimeoutUnit())
         .setSslHandshakeTimeout(secrets.getSslHandshakeTimeout())
         .setEnabledSecureTransportProtocols(TLS_VERSIONS)

@@ -111,7 +111,7 @@ class PemFilesTest {
     try (Socket socket = context.getSocketFactory().createSocket("127.0.0.1", peer.port())) {
       socket.setTcpNoDelay(true);
       socket.getOutputStream().write("GET /health/live HTTP/1.0\r\n\r\n".getBytes(UTF_8));
-      return socket.getInputStream().read() == 'H';
+      return new String(socket.getInputStream().readNBytes(12), UTF_8).equals("HTTP/1.0 200");
     } catch (IOException refused) {
       return false;
     }
