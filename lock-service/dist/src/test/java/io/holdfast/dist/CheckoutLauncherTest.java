@@ -25,7 +25,7 @@ class CheckoutLauncherTest {
     script(
         "bin/mvn",
         """
-        [ "$1" != -v ] || { echo 'Apache Maven 3.9.9'; exit; }
+        [ "$1" != -v ] || { echo 'Apache Maven 3.9.9'; echo "Java version: 25, runtime: $RUNTIME"; exit; }
         classes=lock-service/server/target/classes/io/holdfast/server
         mkdir -p $classes lock-service/cli/target
         echo "commit=$(git --git-dir=.git rev-parse HEAD || echo unknown)" >$classes/version.properties
@@ -88,6 +88,53 @@ class CheckoutLauncherTest {
   void aBuildThatPackagesNothingDoesNotHideAnotherCommit() throws IOException {
     run("git init -q; " + COMMIT + "; sh holdfast --version; " + COMMIT + "; mvn test");
     assertShowsHeadAfter(2);
+  }
+
+  @Test
+  void anotherCommitIsNoticedWithinOneSecond() throws IOException {
+    run("git init -q; " + COMMIT + "; sh holdfast --version; " + COMMIT + "; mvn test");
+    run("find . -type f -exec touch -d 2020-01-01T00:00:00.1 {} +");
+    run("find . -name version.properties -exec touch -d 2020-01-01T00:00:00.2 {} +");
+    assertShowsHeadAfter(2);
+  }
+
+  @Test
+  void aSecondLauncherWaitsForTheBuildOfTheFirst() throws IOException {
+    run("mv bin/mvn bin/quick-mvn; touch said");
+    // Each launcher prints one line before it builds or waits.
+    script(
+        "bin/mvn",
+        """
+        until [ "$1" = -v ] || [ $(wc -l <said) -ge 2 ]; do sleep 0.05; done
+        exec quick-mvn "$@"
+        """);
+    run("sh holdfast dev 2>>said & sh holdfast status 2>>said; wait $!");
+
+    assertThat(checkout.resolve("said")).content().contains("another build is running");
+    assertThat(Files.readAllLines(checkout.resolve("builds"))).hasSize(1);
+  }
+
+  @Test
+  void mavensJdkReplacesAJavaThatDoesNotStartAlsoAfterAnUpgrade() throws IOException {
+    script("bin/java", "echo 'no runtime' >&2; exit 1");
+    script("jdk 1/bin/java", "echo 'java.specification.version = 25'");
+    script("lock-service/dist/bin/holdfast", "cd -P \"$HOLDFAST_JDK\" && pwd");
+    String launch = " JAVA_HOME= sh holdfast --version";
+
+    assertThat(run("!" + launch + " 2>&1")).contains("Java does not start", "no runtime");
+    assertThat(run("RUNTIME=\"$PWD/jdk 1\"" + launch)).endsWith("/jdk 1");
+    assertThat(run(launch)).endsWith("/jdk 1");
+    assertThat(run("mv 'jdk 1' 'jdk 2'; RUNTIME=\"$PWD/jdk 2\"" + launch)).endsWith("/jdk 2");
+  }
+
+  @Test
+  void toolsThatAreTooOldAreNamed() throws IOException {
+    String launch = "! JAVA_HOME=$PWD sh holdfast --version 2>&1";
+    script("bin/java", "echo 'java.specification.version = 1.8'");
+    assertThat(run(launch)).contains("Java 1.8 is too old");
+    script("bin/java", "echo 'java.specification.version = 17'");
+    script("bin/mvn", "echo 'Apache Maven 3.6.3'");
+    assertThat(run(launch)).contains("Maven 3.8 or newer", "3.6.3");
   }
 
   @Test

@@ -179,6 +179,14 @@ class LauncherTest {
   }
 
   @Test
+  void aJavaOfUnknownVersionIsAllowedNativeAccess() throws IOException {
+    String option = "--enable-native-access=ALL-UNNAMED";
+    assertThat(options("server", "")).contains(option);
+    Files.writeString(home.resolve("runtime/release"), "JAVA_VERSION=\"17.0.1\"\n");
+    assertThat(options("server", "")).doesNotContain(option);
+  }
+
+  @Test
   void aSmallHeapHasASmallYoungGeneration() throws IOException {
     assertThat(options("server", "-Xmx1g -Xmx64m -Dname=m")).contains("-Xmn4m");
   }
