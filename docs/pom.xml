@@ -29,6 +29,11 @@
       <artifactId>holdfast-testing</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The snippets on the pages about other frameworks. -->
     <dependency>
       <groupId>io.holdfast</groupId>
