@@ -48,6 +48,8 @@ jobs:
           java-version: "17"
           cache: maven
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run "${{ matrix.part }}"
+      - if: always()
+        run: sudo chown -R "$USER" .
       - name: Keep the reports
         if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0

@@ -94,6 +94,7 @@ jobs:
       matrix:
         part:
           - nightly-tutorials
+          - nightly-proxies
           - nightly-periods
           - nightly-machines
           - nightly-fault-defects
@@ -119,6 +120,7 @@ jobs:
           - nightly-hosts
           - nightly-jdk-21
           - nightly-jdk-25
+          - nightly-mac
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -129,6 +131,8 @@ jobs:
           java-version: "17"
           cache: maven
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run "${{ matrix.part }}"
+      - if: always()
+        run: sudo chown -R "$USER" .
       - name: Keep the reports
         if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
@@ -139,6 +143,26 @@ jobs:
             **/target/*-reports
             chaos/cli/target/defects-*
             chaos/holdfast/target/failover
+  macos:
+    name: the README's commands on macOS
+    runs-on: macos-15
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - run: .ci/readme mac
+      - name: Keep the reports
+        if: failure()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: reports-macos
+          path: |
+            target/*.log
+            **/target/*-reports
   long:
     name: ${{ matrix.part }}
     runs-on: ubuntu-24.04

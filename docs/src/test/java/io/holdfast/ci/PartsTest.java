@@ -183,7 +183,10 @@ class PartsTest {
     assertThat(called).containsExactlyInAnyOrderElementsOf(parts.stream().map(Part::name).toList());
   }
 
-  /** The index of all nights is no check, and reads the artifacts of earlier runs from GitHub. */
+  /**
+   * The index of all nights is no check, and reads the artifacts of earlier runs from GitHub. The
+   * table needs Linux, so the job on macOS calls the script of {@code nightly-mac} itself.
+   */
   @Test
   void noCheckExistsOnlyInAWorkflow() throws IOException {
     String program = "(\\./holdfast|\\bmvn -\\S+|\\.ci/\\S+|docker/\\S+|run: (?!\\|)\\S+)";
@@ -191,7 +194,7 @@ class PartsTest {
       assertThat(found(program, WORKFLOWS + workflow))
           .map(it -> it.replace("run: ", ""))
           .as("what %s runs", workflow)
-          .isSubsetOf(".ci/run", ".ci/nightly-index", "sudo", "cat", "find");
+          .isSubsetOf(".ci/run", ".ci/readme", ".ci/nightly-index", "sudo", "cat", "find");
     }
   }
 
