@@ -183,6 +183,7 @@ public final class Recorder {
   }
 
   /** Records a call without a result, as {@link #call(String, Object, Call)} does. */
+  @SuppressWarnings("NullAway") // It does not read the nullable type argument.
   public <E extends Exception> void run(String function, @Nullable Object input, Action<E> action)
       throws E {
     Objects.requireNonNull(action, "action");
