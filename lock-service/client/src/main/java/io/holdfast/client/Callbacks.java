@@ -43,13 +43,18 @@ final class Callbacks {
   /** All threads that were made for it; weak and synchronized. */
   private final Set<Thread> threads;
 
+  private volatile Executor stallTimer = task -> {};
+
   private Callbacks(
       Executor futures,
       Executor warnings,
       Executor losses,
       Runnable shutdown,
       Set<Thread> threads) {
-    this.futures = futures;
+    Backlog backlog =
+        backlog(
+            "no future or listener has started for a request timeout, because all callback threads are busy; move blocking work to an executor of your own");
+    this.futures = callback -> futures.execute(backlog.add(callback));
     this.warnings = warnings;
     this.losses = losses;
     this.shutdown = shutdown;
@@ -145,6 +150,15 @@ final class Callbacks {
     }
   }
 
+  /** From now on, warns if callbacks wait and none starts within the timer's delay. */
+  void reportStalls(Executor timer) {
+    stallTimer = timer;
+  }
+
+  private Backlog backlog(String warning) {
+    return new Backlog(warning, task -> stallTimer.execute(task));
+  }
+
   /** Completes a future. */
   void complete(Runnable completion) {
     futures.execute(() -> run(completion));
@@ -181,8 +195,13 @@ final class Callbacks {
   }
 
   /** Runs callbacks one after the other, in order. Lanes do not wait for each other. */
-  Executor newLane() {
-    return new Lane();
+  Executor newLane(String listener) {
+    Backlog backlog =
+        backlog(
+            listener
+                + " has taken none of its pending events for a request timeout; a thread dump shows where it is blocked");
+    Lane lane = new Lane();
+    return callback -> lane.execute(backlog.add(callback));
   }
 
   private final class Lane implements Executor {

@@ -57,6 +57,9 @@ final class Calls {
     this.core = makeCore.apply(this);
     this.cache = new LockCache(runtime, core, cacheSettings, new ConcurrentHashMap<>());
     runtime.onFailure(this::failed);
+    if (runtime instanceof NioRuntime) { // Virtual time says nothing about real threads.
+      callbacks.reportStalls(task -> inside(() -> later(requestTimeoutNanos, task)));
+    }
   }
 
   /** Starts a call. If that fails half-way, the caller still learns of it. */

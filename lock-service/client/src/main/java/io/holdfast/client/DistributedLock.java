@@ -188,6 +188,10 @@ public final class DistributedLock implements PlainLockSource {
     return with(terms.releasedBy(HoldTerms.Releaser.OTHER_THREAD));
   }
 
+  DistributedLock forACandidate() {
+    return with(terms.releasedBy(HoldTerms.Releaser.CANDIDATE));
+  }
+
   /**
    * The same lock, held in a session with a TTL of its own: the time after which it is free when
    * this process dies. Locks of one TTL share a session. Without effect on locks of a {@link

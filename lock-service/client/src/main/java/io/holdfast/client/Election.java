@@ -49,7 +49,7 @@ public final class Election {
    * DistributedLock#acquireAsync()}.
    */
   public CompletableFuture<Leadership> campaignAsync() {
-    CompletableFuture<Lease> lease = lock.acquireAsync();
+    CompletableFuture<Lease> lease = lock.forACandidate().acquireAsync();
     CompletableFuture<Leadership> leadership = new CompletableFuture<>();
     CompletableFuture<Lease> unusedWin =
         lease.whenComplete(
@@ -182,7 +182,8 @@ public final class Election {
 
     Observation(ElectionListener listener) {
       this.listener = listener;
-      this.lane = context.calls().callbacks().newLane();
+      this.lane =
+          context.calls().callbacks().newLane("an observer of election '" + lock.name() + "'");
     }
 
     void start() {

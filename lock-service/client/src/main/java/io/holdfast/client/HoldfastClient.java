@@ -58,7 +58,7 @@ public final class HoldfastClient implements AutoCloseable {
     this.runtime = runtime;
     this.credentials = settings.credentials();
     this.closeNanosMax = settings.requestTimeoutNanos() + CLOSE_GRACE_NANOS;
-    CoreListener telling = new Telling(callbacks.newLane(), listener);
+    CoreListener telling = new Telling(callbacks.newLane("the ClientListener"), listener);
     this.calls =
         new Calls(
             runtime,

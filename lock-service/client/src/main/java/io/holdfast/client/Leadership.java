@@ -67,7 +67,7 @@ public final class Leadership implements AutoCloseable {
     } else if (term.isLost()) {
       throw lease.lost();
     } else {
-      term.resign();
+      term.resign(lease);
     }
   }
 
@@ -77,7 +77,7 @@ public final class Leadership implements AutoCloseable {
     if (term == null) {
       lease.close();
     } else {
-      term.resign();
+      term.resign(lease);
     }
   }
 }

@@ -18,7 +18,7 @@ final class StandCallback {
   StandCallback(Calls calls, Consumer<Leadership> elected) {
     this.calls = calls;
     this.elected = elected;
-    this.lane = calls.callbacks().newLane();
+    this.lane = calls.callbacks().newLane("the callback of a candidate");
   }
 
   Term termOf(LeaseCore won) {

@@ -18,7 +18,10 @@ public interface TermWork {
   /** Starts the work. */
   void start() throws Exception;
 
-  /** Whether {@link #start} is interrupted if the term ends while it runs. Read once. */
+  /**
+   * Whether {@link #start} is interrupted if the term ends while it runs. If not, a resignation
+   * invalidates its lease, and the close of its session does not wait for it. Read once.
+   */
   default boolean isInterruptible() {
     return true;
   }

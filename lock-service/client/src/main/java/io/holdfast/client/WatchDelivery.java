@@ -31,7 +31,7 @@ final class WatchDelivery implements WatchCore.Listener {
   WatchDelivery(Calls calls, WatchListener listener) {
     this.calls = calls;
     this.listener = listener;
-    this.lane = calls.callbacks().newLane();
+    this.lane = calls.callbacks().newLane("the watch listener " + listener.getClass().getName());
     this.changes = changesOf(listener);
   }
 

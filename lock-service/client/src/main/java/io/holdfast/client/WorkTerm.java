@@ -156,11 +156,19 @@ final class WorkTerm implements Term {
   }
 
   /** The wait is brief, because the work's stop may be waiting for the caller. */
-  void resign() {
+  void resign(Lease lease) {
     beginResignation();
+    if (startsUninterruptibly()) {
+      lease.close();
+    }
     if (canBeAwaited() && won.loss() == null) {
       calls.awaitBriefly(released);
     }
+  }
+
+  /** The end of its lease may be all that such a start waits for. */
+  private synchronized boolean startsUninterruptibly() {
+    return starting != null && started != null && !started.interruptible();
   }
 
   boolean isLost() {
@@ -277,7 +285,7 @@ final class WorkTerm implements Term {
   @Override
   public CompletableFuture<?> vacate() {
     end(background);
-    return canBeAwaited() ? vacated : CompletableFuture.allOf();
+    return canBeAwaited() && !startsUninterruptibly() ? vacated : CompletableFuture.allOf();
   }
 
   @Override

@@ -31,6 +31,15 @@ class HoldTest {
   }
 
   @Test
+  void campaignsAreMarkedInTheirWaiter() {
+    Lease unused = script.held(client.lock("x"), 4);
+    client.election("a").stand(me -> {});
+    assertThat(last(Request.Acquire.class).waiter()).isEqualTo("holdfast-election:h-2");
+    assertThat(client.election("b").campaignAsync()).isNotDone();
+    assertThat(last(Request.Acquire.class).waiter()).isEqualTo("holdfast-election:h-3");
+  }
+
+  @Test
   void longestHoldIsEndedByTheClientsOwnClock() {
     Lease lease = script.held(client.lock("x").maxHold(Duration.ofSeconds(30)), 4);
     List<String> told = new ArrayList<>();

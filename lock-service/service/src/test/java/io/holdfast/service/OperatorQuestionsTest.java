@@ -4,17 +4,27 @@ import static io.holdfast.service.ServiceCluster.acquire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.CandidateWaiter;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.LockOrder;
 import io.holdfast.api.LockRow;
+import io.holdfast.api.PeriodRequest;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
+import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Who holds, who waits, and is he alive? */
 class OperatorQuestionsTest {
-  private final ServiceCluster cluster = new ServiceCluster(1);
+  private final ServiceCluster cluster =
+      new ServiceCluster(
+          1,
+          UnaryOperator.identity(),
+          settings ->
+              settings.withPeriods(
+                  new PeriodSettings(() -> PeriodRequest.MILLIS_MIN, 1_000, (lock, skip) -> {})));
   private final ServiceCluster.Client client = cluster.client(cluster.follower());
 
   @Test
@@ -88,6 +98,39 @@ class OperatorQuestionsTest {
         Reply.Published.class,
         new Request.Publish(holder, RequestId.of(2), 0, "x", "main", token, "leader"));
     assertThat(contendedMillisAfter(2_000)).isZero();
+  }
+
+  @Test
+  void aLeaderOrAPeriodIsNotContendedButTheNextPlainHoldOfItsLockIs() {
+    PeriodRequest period = new PeriodRequest(PeriodRequest.MILLIS_MIN, null, 0, 0);
+    for (String lock : List.of("election", "job")) {
+      long holder = client.openSession(lock + 1, 60_000);
+      long next = client.openSession(lock + 2, 60_000);
+      boolean isJob = lock.equals("job");
+      client.call(
+          Reply.Granted.class,
+          new Request.Acquire(
+              holder,
+              0,
+              RequestId.of(1),
+              0,
+              lock,
+              "main",
+              AcquireMode.exclusive(),
+              0,
+              0,
+              isJob ? null : CandidateWaiter.of("main"),
+              null,
+              false,
+              List.of(),
+              isJob ? period : null));
+      client.call(Reply.Queued.class, acquire(next, 1, lock, -1));
+      client.call(Reply.Queued.class, acquire(client.openSession(lock + 3, 60_000), 1, lock, -1));
+      assertThat(contendedMillisAfter(5_000)).as(lock).isZero();
+      client.call(Reply.SessionClosed.class, new Request.CloseSession(holder));
+      assertThat(contendedMillisAfter(5_000)).as(lock).isPositive();
+      client.call(Reply.SessionClosed.class, new Request.CloseSession(next));
+    }
   }
 
   private long contendedMillisAfter(long millis) {

@@ -12,6 +12,7 @@ import io.holdfast.client.LeaderWork;
 import io.holdfast.client.Leadership;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.Session;
+import io.holdfast.testing.ClientPromisesTest.Promise;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,6 +101,7 @@ class LeadTest {
 
   @ParameterizedTest
   @EnumSource
+  @Promise("Slower work is logged as an error and **keeps the lock**")
   void aVoluntaryEndReleasesOnlyAfterTheWorkHasEnded(Voluntary how) throws Exception {
     Session session = client.newSession();
     Candidate candidate = session.election("e").lead(this::stopsSlowly);
@@ -161,6 +163,7 @@ class LeadTest {
   }
 
   @Test
+  @Promise("that instance does not campaign until the work ends")
   void deposedWorkMustEndBeforeTheNextCampaign() throws Exception {
     election.lead(this::stopsSlowly);
     Leadership deposed = terms.take();
@@ -205,6 +208,20 @@ class LeadTest {
   }
 
   @Test
+  @Promise("and so does work that itself closes the client")
+  void workThatClosesTheClientDoesNotWaitForItself() {
+    election.lead(
+        me -> {
+          standby();
+          client.close();
+          events.add("closed");
+        },
+        me -> {});
+    assertThat(events).containsExactly("standby starts", "closed");
+  }
+
+  @Test
+  @Promise("A stop that throws counts as finished")
   void aStopThatThrowsIsLoggedAndHandsOver() {
     Candidate candidate =
         election.lead(
@@ -251,11 +268,14 @@ class LeadTest {
   }
 
   @Test
+  @Promise("`me.publish(address)` sets the value that observers read")
   void observersSeeNoMarkOfACandidate() throws Exception {
-    standby();
+    election.lead(terms::add, me -> {});
     Leader leader = election.leader().orElseThrow();
     assertThat(leader.owner()).isEqualTo("h-1");
     assertThat(leader.value()).isEmpty();
+    terms.take().publish("host-1");
+    assertThat(election.leader().flatMap(Leader::value)).contains("host-1");
   }
 
   @Test

@@ -154,6 +154,19 @@ class AnnouncedTermTest {
     assertThat(elections.isLeader("e")).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anUnsupervisedListenerThatWatchesItsLeaseSeesTheEnd(boolean byResignation) {
+    start(
+        holdfast,
+        false,
+        me -> {
+          (byResignation ? me : context.getBean(HoldfastClient.class)).close();
+          events.add("valid: " + me.lease().isValid());
+        });
+    assertThat(events).contains("valid: false").doesNotContain("valid: true");
+  }
+
   @Test
   void aRestartedApplicationLeadsAgain() {
     start(holdfast, true, me -> {});
