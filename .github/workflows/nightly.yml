@@ -96,6 +96,7 @@ jobs:
           - nightly-tutorials
           - nightly-proxies
           - nightly-periods
+          - nightly-elections
           - nightly-machines
           - nightly-fault-defects
           - nightly-plain-defects
