@@ -81,6 +81,7 @@ public final class Scene {
   private final CompletableFuture<Void> inPlace = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Boolean> played = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> answered = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   /** The peers that have yet to answer about {@link #FIRST}. */
@@ -116,6 +117,11 @@ public final class Scene {
   /** Completes with whether the old leader was asked about a write of its successor. */
   public CompletableFuture<Boolean> played() {
     return played;
+  }
+
+  /** Completes, if it was played, with whether every peer has answered about that write in time. */
+  public CompletableFuture<Boolean> answered() {
+    return answered;
   }
 
   /** Completes when its clients are closed. */
@@ -267,6 +273,7 @@ public final class Scene {
     context
         .recorder()
         .mark("harness", isAnswered ? Scenes.ANSWERED_MARK : Scenes.UNANSWERED_MARK, locks);
+    answered.complete(isAnswered);
   }
 
   /** A peer that serves stale reads responds before it has a leader. */

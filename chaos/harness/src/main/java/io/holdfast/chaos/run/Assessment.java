@@ -63,8 +63,10 @@ public final class Assessment {
     List<Fault> faults = faults(course, figures);
     StuckLocks stuck =
         new StuckLocks(history, faults, settings.load().sessionTtl(), settings.system().expiry());
+    Suspensions suspensions = new Suspensions(history, settings.driver().capabilities());
     List<Finding> findings =
-        Stream.concat(own.stream(), problems.stream().map(it -> finding(it, stuck))).toList();
+        Stream.concat(own.stream(), problems.stream().map(it -> finding(it, stuck, suspensions)))
+            .toList();
     RunRecord draft =
         new RunRecord(
             settings.folder().getFileName().toString(),
@@ -84,10 +86,10 @@ public final class Assessment {
   }
 
   /** A lock that could not be acquired has been stuck since the end of its last lease. */
-  private Finding finding(Problem problem, StuckLocks stuck) {
+  private Finding finding(Problem problem, StuckLocks stuck, Suspensions suspensions) {
     boolean leases = settings.driver().capabilities().contains(Capability.LEASES);
     return Optional.ofNullable(problem.lock())
-        .filter(lock -> leases)
+        .filter(lock -> leases && !suspensions.explains(finding(problem)))
         .flatMap(lock -> stuck.dated(lock, problem.sentence()))
         .orElseGet(() -> finding(problem));
   }
@@ -158,7 +160,7 @@ public final class Assessment {
     if (draft.fact(RunRecord.SCENES).isPresent() && SceneEvidence.isPresent(history)) {
       judged.add(judge.judgeScenes());
     }
-    Suspensions suspensions = new Suspensions(history);
+    Suspensions suspensions = new Suspensions(history, subject.capabilities());
     Optional<Failovers> failovers = Failovers.of(folder, draft, suspensions);
     failovers.flatMap(Failovers::verdict).ifPresent(judged::add);
     stuckLocks(history, draft, subject).ifPresent(judged::add);

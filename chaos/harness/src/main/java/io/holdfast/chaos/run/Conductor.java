@@ -217,7 +217,7 @@ public final class Conductor {
             new DigestWatch(
                 cluster,
                 () -> isOwnCluster() && recovery.isReady() ? driver.calm() : OptionalLong.empty(),
-                sentence -> problem(environment.nowNanos(), sentence));
+                sentence -> conflict(clock, sentence));
         try (watch;
             digests) {
           warmUp(recorder, clock);
@@ -277,7 +277,8 @@ public final class Conductor {
         }
         if (!stop.isDone()) {
           digest =
-              new Digests(cluster, problems, clock::nowMillis).compare()
+              new Digests(cluster, problems, clock::nowMillis)
+                      .compare(sentence -> conflict(clock, sentence))
                   + digests.clause(driver.made().size());
           progress.say(digest);
         }
@@ -446,6 +447,11 @@ public final class Conductor {
 
   private void problem(long nanos, String sentence) {
     problems.add(new Problem("harness", nanos, sentence));
+  }
+
+  private void conflict(RunClock clock, String sentence) {
+    clock.recorder().mark("harness", Digests.CONFLICT_MARK, sentence);
+    problem(clock.environment().nowNanos(), sentence);
   }
 
   private void broken(Throwable thrown) {

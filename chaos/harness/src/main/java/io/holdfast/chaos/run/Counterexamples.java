@@ -67,11 +67,15 @@ final class Counterexamples {
   }
 
   List<Violation> violations(Model<?> model) {
+    return violations(model, KEPT_MAX);
+  }
+
+  List<Violation> violations(Model<?> model, int keptMax) {
     List<Violation> violations = new ArrayList<>();
     for (PartitionVerdict partition : verdict.partitions()) {
       if (partition.evidence() instanceof Evidence.Counterexample why
           && why.accused() >= 0
-          && violations.size() < KEPT_MAX) {
+          && violations.size() < keptMax) {
         Narrator narrator = new Narrator(model, history).inferring(why.inferred());
         IntFunction<Call> call = id -> call(narrator, why, id);
         violations.add(

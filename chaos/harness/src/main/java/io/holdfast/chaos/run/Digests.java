@@ -10,10 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Compares the peers' replicated states after the clients have ended. */
 final class Digests {
+  /** The mark in the history that has the text of a conflict. */
+  static final String CONFLICT_MARK = "states-differ";
+
   private static final long PATIENCE_MILLIS = 30_000;
   private static final long INTERVAL_MILLIS = 200;
 
@@ -32,7 +36,7 @@ final class Digests {
    *
    * @return a sentence for the report
    */
-  String compare() throws InterruptedException {
+  String compare(Consumer<String> onConflict) throws InterruptedException {
     if (!cluster.hasDigests()) {
       return "the states of the peers were not compared: the system reports no digest";
     }
@@ -52,7 +56,7 @@ final class Digests {
       }
       Optional<String> conflict = conflict(byIndex);
       if (conflict.isPresent()) {
-        problems.add(new Problem("harness", nowMillis.getAsLong() * 1_000_000, conflict.get()));
+        onConflict.accept(conflict.get());
         return conflict.get();
       }
       if (answers == cluster.peers().size() && indexes.size() == 1) {

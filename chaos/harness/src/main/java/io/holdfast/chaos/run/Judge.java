@@ -1,6 +1,7 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.history.Suspension;
 import io.holdfast.chaos.hold.HoldKind;
 import io.holdfast.chaos.hold.SceneEvidence;
 import io.holdfast.chaos.hold.Scenes;
@@ -53,6 +54,10 @@ final class Judge {
   private final List<ReportContext.Fact> facts;
   private final Set<Capability> capabilities;
   private final Set<String> capped;
+
+  /** If so, every violation is needed, because the first ones may not count. */
+  private final boolean wasSuspended;
+
   private final Map<String, Judged> passed = new HashMap<>();
   private final Set<String> doubted = new HashSet<>();
 
@@ -72,6 +77,7 @@ final class Judge {
     this.capabilities = Set.copyOf(capabilities);
     this.folder = folder;
     this.whole = whole;
+    this.wasSuspended = !Suspension.in(whole).isEmpty();
     this.capped = ChosenTtl.cappedLocks(whole);
     this.facts = List.copyOf(facts);
   }
@@ -163,7 +169,7 @@ final class Judge {
       if (judgement instanceof Judgement.ByCheck byCheck) {
         List<Finding> wrong =
             byCheck.check().findings(history).stream()
-                .limit(SENTENCES_MAX)
+                .limit(wasSuspended ? Long.MAX_VALUE : SENTENCES_MAX)
                 .map(it -> it.by(workload + ": " + rule))
                 .toList();
         Judged verdict =
@@ -188,7 +194,7 @@ final class Judge {
               || Arrays.stream(HoldKind.values()).anyMatch(it -> it.title().equals(workload));
       CheckOptions options = CheckOptions.defaults().withTimeLimit(TIME_LIMIT);
       // 'holdfast check --all-keys' does not know a workload's own model.
-      boolean allKeys = ofHolds || own != null;
+      boolean allKeys = ofHolds || own != null || wasSuspended;
       Verdict verdict =
           new LinearizabilityChecker(allKeys ? options.withFailFast(false) : options)
               .check(model, history);
@@ -231,7 +237,7 @@ final class Judge {
               file,
               page,
               mustHold ? sentences : confessed(history, sentences),
-              found.violations(model));
+              wasSuspended ? found.violations(model, Integer.MAX_VALUE) : found.violations(model));
       return note(
           history,
           judged,

@@ -117,12 +117,20 @@ final class Promises {
         .findFirst()
         .map(
             it ->
-                new Cell(
-                    promise.title(),
-                    fault,
-                    Cell.BROKEN,
-                    it.title() + when(it.finding(), fault),
-                    RunPage.linkTo(run, it.finding()).orElse(it.file())));
+                // Only a suspension leaves a run with violations unknown.
+                run.conclusion().equals("unknown")
+                    ? new Cell(
+                        promise.title(),
+                        fault,
+                        Cell.NOT_TESTED,
+                        "the machine was suspended before a violation",
+                        null)
+                    : new Cell(
+                        promise.title(),
+                        fault,
+                        Cell.BROKEN,
+                        it.title() + when(it.finding(), fault),
+                        RunPage.linkTo(run, it.finding()).orElse(it.file())));
   }
 
   private List<String> faultsOf(Finding finding) {

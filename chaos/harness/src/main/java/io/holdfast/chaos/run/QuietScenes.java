@@ -87,6 +87,10 @@ final class QuietScenes {
       } finally {
         scene.faultEnded();
       }
+      if (scene.played().getNow(false)) {
+        // Its repeated requests would be other traffic in the next scene.
+        boolean unused = await(scene.answered());
+      }
     }
     if (injected == 0) {
       return Optional.empty();

@@ -1,13 +1,14 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.history.Recorder;
+import io.holdfast.chaos.history.Suspension;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Marks the {@link Suspensions} of the machine in the history. It has a thread of its own, so that
+ * Marks each {@link Suspension} of the machine in the history. It has a thread of its own, so that
  * a client which blocks the workloads' loop is not taken for one.
  */
 final class SuspendWatch implements AutoCloseable {
@@ -44,10 +45,9 @@ final class SuspendWatch implements AutoCloseable {
     long before = runMillis.getAsLong();
     long wall = wallMillis.getAsLong();
     long gap = runMillis.getAsLong() - lastRunMillis;
-    if (wall - lastWallMillis - gap >= JUMP_MILLIS_MIN) {
-      recorder.mark("harness", Suspensions.CLOCK_STOPPED, lastRunMillis);
-    } else if (gap >= GAP_MILLIS_MIN) {
-      recorder.mark("harness", Suspensions.CLOCK_RAN, lastRunMillis);
+    boolean stoppedClock = wall - lastWallMillis - gap >= JUMP_MILLIS_MIN;
+    if (stoppedClock || gap >= GAP_MILLIS_MIN) {
+      Suspension.mark(recorder, lastRunMillis, stoppedClock);
     }
     lastRunMillis = before;
     lastWallMillis = wall;

@@ -1,53 +1,47 @@
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.history.Suspension;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
+import io.holdfast.chaos.report.RunRecord.Violation;
 import io.holdfast.chaos.run.HealthyLog.Span;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.Mark;
 import io.holdfast.pages.Html;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The times at which the harness's machine was suspended, and the violations that they can explain.
+ * Decides which violations a {@link Suspension} of the harness's machine can explain.
  *
  * <p>Any suspension can make a service miss a deadline. One during which the run's clock stopped
- * also falsifies the history, in which a lease then seems to end early.
+ * also falsifies the history, in which a lease then seems to end early. None explains a wrong
+ * token, two leaders of one term, or replicas that differ.
  */
 final class Suspensions {
-  /** The marks at the end of a suspension. Their value is its beginning, in ms of the run. */
-  static final String CLOCK_STOPPED = "machine-suspended";
-
-  static final String CLOCK_RAN = "machine-paused";
-
   /** The usual timeout for a recovery, which is the longest wait of a check. */
   private static final long AFTERMATH_MILLIS = 120_000;
 
-  private record Suspension(Span time, boolean stoppedClock) {
-    boolean precedes(Finding finding) {
-      return time.fromMillis() <= finding.atMillis()
-          && finding.atMillis() <= time.toMillis() + AFTERMATH_MILLIS;
-    }
-  }
-
   private final List<Suspension> all;
+  private final Set<Capability> capabilities;
+  private final List<String> conflicts;
 
-  Suspensions(History history) {
-    this.all =
+  Suspensions(History history, Set<Capability> capabilities) {
+    this.all = Suspension.in(history);
+    this.capabilities = capabilities;
+    this.conflicts =
         history.marks().stream()
-            .filter(it -> List.of(CLOCK_STOPPED, CLOCK_RAN).contains(it.function()))
-            .map(
-                it ->
-                    new Suspension(
-                        new Span(Long.parseLong(it.detail()), it.timeNanos() / 1_000_000),
-                        it.function().equals(CLOCK_STOPPED)))
+            .filter(it -> it.function().equals(Digests.CONFLICT_MARK))
+            .map(Mark::detail)
             .toList();
   }
 
   boolean isAnyDuring(Span time) {
-    return all.stream().anyMatch(it -> it.time().overlaps(time));
+    return all.stream().anyMatch(it -> it.overlaps(time.fromMillis(), time.toMillis()));
   }
 
   /** Why the violations of an invalid run prove nothing; empty if any of them counts. */
@@ -59,22 +53,30 @@ final class Suspensions {
     }
     return Optional.of(
         "the harness's machine was suspended at "
-            + all.stream()
-                .map(it -> Html.time(it.time().fromMillis()))
-                .collect(Collectors.joining(", "))
+            + all.stream().map(it -> Html.time(it.fromMillis())).collect(Collectors.joining(", "))
             + ", which can cause the violations that followed; repeat the run");
   }
 
-  private boolean explains(Finding finding) {
-    return all.stream().anyMatch(it -> it.precedes(finding));
+  boolean explains(Finding finding) {
+    return !conflicts.contains(finding.text())
+        && all.stream().anyMatch(it -> precedes(it, finding));
   }
 
   private boolean explains(Judged verdict) {
-    if (verdict.violations().isEmpty()) {
-      return !verdict.findings().isEmpty() && verdict.findings().stream().allMatch(this::explains);
+    if (!verdict.violations().isEmpty()) {
+      return verdict.violations().stream().allMatch(it -> explains(verdict.rule(), it));
     }
-    return verdict.violations().stream()
-        .map(RunRecord.Violation::finding)
-        .allMatch(found -> all.stream().anyMatch(it -> it.stoppedClock() && it.precedes(found)));
+    return !verdict.workload().equals(TermLeaders.WORKLOAD)
+        && !verdict.findings().isEmpty()
+        && verdict.findings().stream().allMatch(this::explains);
+  }
+
+  private boolean explains(String model, Violation violation) {
+    return !Promise.brokenBy(model, violation.title(), capabilities).contains(Promise.TOKENS)
+        && all.stream().anyMatch(it -> it.stoppedClock() && precedes(it, violation.finding()));
+  }
+
+  private static boolean precedes(Suspension suspension, Finding finding) {
+    return suspension.overlaps(finding.atMillis() - AFTERMATH_MILLIS, finding.atMillis());
   }
 }

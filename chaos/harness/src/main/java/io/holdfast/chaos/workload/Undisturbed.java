@@ -1,5 +1,6 @@
 package io.holdfast.chaos.workload;
 
+import io.holdfast.chaos.history.Suspension;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Mark;
@@ -31,12 +32,14 @@ final class Undisturbed {
   private static final int REQUESTS_MIN = 500;
 
   private final History history;
+  private final List<Suspension> suspensions;
   private final List<Finding> wrong = new ArrayList<>();
   private final List<Long> alone = new ArrayList<>();
   private final List<Long> disturbed = new ArrayList<>();
 
   private Undisturbed(History history) {
     this.history = history;
+    this.suspensions = Suspension.in(history);
   }
 
   static List<Finding> findings(History history) {
@@ -95,11 +98,20 @@ final class Undisturbed {
       if (history.functionId(id) == acquire
           && history.outcome(id) == Outcome.OK
           && history.invokedNanos(id) >= fromNanos
-          && history.invokedNanos(id) < toNanos) {
+          && history.invokedNanos(id) < toNanos
+          && !wasSuspended(id)) {
         (fault.isEmpty() ? alone : disturbed)
             .add(history.returnedNanos(id) - history.invokedNanos(id));
       }
     }
+  }
+
+  private boolean wasSuspended(int id) {
+    return suspensions.stream()
+        .anyMatch(
+            it ->
+                it.overlaps(
+                    history.invokedNanos(id) / 1_000_000, history.returnedNanos(id) / 1_000_000));
   }
 
   private void compare() {

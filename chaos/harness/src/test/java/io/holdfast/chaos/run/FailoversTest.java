@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.history.Recorder;
+import io.holdfast.chaos.history.Suspension;
 import io.holdfast.chaos.history.Value;
 import io.holdfast.chaos.report.FailoverTable;
 import io.holdfast.chaos.report.RunFolder;
@@ -231,7 +232,7 @@ class FailoversTest {
         recorder.invoke(1, "acquire", "fenced-lock/a", null).ok(Value.lease(seconds.get(), 3_000));
         recorder.invoke(1, "release", "fenced-lock/a", Value.token(seconds.get())).ok(null);
         if (seconds.get() == suspendedSeconds) {
-          recorder.mark("harness", Suspensions.CLOCK_STOPPED, suspendedSeconds * 1_000 - 100);
+          Suspension.mark(recorder, suspendedSeconds * 1_000 - 100, true);
         }
       }
     }

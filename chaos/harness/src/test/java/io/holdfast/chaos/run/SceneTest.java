@@ -96,6 +96,16 @@ class SceneTest extends WrittenRun {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"TOKENS LEASES", "LEASES", "TOKENS", "''"})
+  void aMinuteOfTriesWithUnknownOutcomesIsStillDecided(String promises) throws IOException {
+    VirtualPeers peers = new VirtualPeers(1, capabilities(promises), false, Defect.NONE);
+
+    play(peers, 60_000);
+
+    assertThat(verdict(peers).conclusion()).isEqualTo("valid");
+  }
+
   /** Tries show less than reads, because another peer's try may explain a refusal. */
   @ParameterizedTest
   @CsvSource({

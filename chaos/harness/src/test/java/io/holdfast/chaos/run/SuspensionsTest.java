@@ -8,6 +8,7 @@ import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,8 +25,12 @@ class SuspensionsTest extends WrittenRun {
   }
 
   private void grant(int process) {
+    grant(process, "fenced-lock/b");
+  }
+
+  private void grant(int process, String lock) {
     millis.addAndGet(10);
-    recorder.invoke(process, "acquire", "fenced-lock/b", null).ok(Value.lease(++token, 600_000));
+    recorder.invoke(process, "acquire", lock, null).ok(Value.lease(++token, 600_000));
   }
 
   @ParameterizedTest
@@ -50,16 +55,45 @@ class SuspensionsTest extends WrittenRun {
     assertThat(run.conclusion()).isEqualTo(verdict);
     assertThat(run.reasons().get(0).contains("suspended")).isEqualTo(verdict.equals("unknown"));
     assertThat(run.reasons()).anyMatch(it -> it.startsWith("fenced-lock is invalid"));
+    assertThat(cell(run, "exclusion", RunRecord.Cell.NO_FAULT))
+        .startsWith(verdict.equals("unknown") ? "not tested: the machine" : "broken");
   }
 
   @Test
-  void violationBeforeASuspensionCounts() throws IOException {
+  void violationBeforeASuspensionCountsHoweverManyFollow() throws IOException {
+    for (int lock = 10; lock < 40; lock++) {
+      grant(lock, "fenced-lock/" + lock);
+    }
     grant(2);
     grant(3);
-    grants(100, 2_000);
+    grants(1_000, 2_000);
     pass(100, 40_000);
+    for (int lock = 10; lock < 40; lock++) {
+      grant(lock + 100, "fenced-lock/" + lock);
+    }
 
     assertThat(judged().conclusion()).isEqualTo("invalid");
+  }
+
+  @Test
+  void tokenThatGoesBackCountsAfterASuspension() throws IOException {
+    grants(0, 2_000);
+    pass(100, 40_000);
+    token = 0;
+    grants(3_000, 3_100);
+
+    assertThat(judged().conclusion()).isEqualTo("invalid");
+  }
+
+  @Test
+  void replicasThatDifferCountAfterASuspension() throws IOException {
+    grants(0, 2_000);
+    pass(100, 40_000);
+    recorder.mark("harness", Digests.CONFLICT_MARK, "differ: {1=a, 2=b}");
+    Suspensions suspensions = new Suspensions(history(), Set.of());
+
+    assertThat(suspensions.explains(Finding.at(3_000_000_000L, "differ: {1=a, 2=b}"))).isFalse();
+    assertThat(suspensions.explains(Finding.at(3_000_000_000L, "no digest in time"))).isTrue();
   }
 
   @ParameterizedTest
@@ -73,7 +107,7 @@ class SuspensionsTest extends WrittenRun {
         new Judged(
             "availability", "rule", true, "invalid", 1, "file", null, List.of(), List.of(), late);
 
-    assertThat(new Suspensions(history()).doubt(judged(), List.of(verdict)).isPresent())
+    assertThat(new Suspensions(history(), Set.of()).doubt(judged(), List.of(verdict)).isPresent())
         .isEqualTo(isInDoubt);
   }
 }
