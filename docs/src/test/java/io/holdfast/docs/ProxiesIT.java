@@ -99,7 +99,13 @@ class ProxiesIT {
     cluster.peer(leader).orElseThrow().kill();
 
     for (String proxy : proxies) {
-      assertThat(peersBehind(proxy)).as(proxy).doesNotContain(leader);
+      try {
+        assertThat(peersBehind(proxy)).as(proxy).doesNotContain(leader);
+      } catch (IOException closed) {
+        // No peer is ready during an election, which may outlast HAProxy's three checks.
+        assertThat(proxy).as("%s", closed).isEqualTo(proxies.get(0));
+        assertThat(folder.resolve("haproxy.log")).content().contains("no server available");
+      }
     }
     Waits.await("each proxy had a stream to the leader")
         .until(() -> disconnected.containsAll(proxies));
@@ -220,6 +226,7 @@ class ProxiesIT {
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     ChildProcess proxy =
         new ChildProcess(name, builder, folder.resolve(name + ".log"), ChildProcess.Logged.ALL);
+    started.push(() -> System.out.println(name + proxy.logTail()));
     started.push(() -> proxy.stop(ChildProcess.STOP_TIMEOUT));
     proxy.await("it serves", TIMEOUT, http(address)::isReady);
   }
@@ -264,7 +271,9 @@ class ProxiesIT {
     try (Socket socket = sockets.createSocket("127.0.0.1", URI.create("//" + proxy).getPort())) {
       socket.getOutputStream().write("GET /v1/cluster HTTP/1.0\r\n\r\n".getBytes(UTF_8));
       String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
-      assertThat(response).as(proxy).startsWith("HTTP/1.0 200");
+      if (!response.startsWith("HTTP/1.0 200")) {
+        throw new IOException(proxy + " responded: " + response);
+      }
       String name = JSON.readTree(response.substring(response.indexOf('{'))).at(field).asText();
       return Integer.parseInt(name.replace("peer-", ""));
     }
