@@ -20,14 +20,17 @@ class LeaderInitiatorTest {
 
   private final class Named extends DefaultCandidate {
     private final String name;
+    private final HoldfastLockRegistry registry;
 
-    Named(String name) {
+    Named(String name, HoldfastLockRegistry registry) {
       super(name, "reports");
       this.name = name;
+      this.registry = registry;
     }
 
     @Override
     public void onGranted(Context context) {
+      registry.obtain(getRole()).lease().publishAsync(name).join();
       told.add(name + " leads");
     }
 
@@ -38,8 +41,9 @@ class LeaderInitiatorTest {
   }
 
   private LockRegistryLeaderInitiator initiator(String name, HoldfastClient client) {
+    HoldfastLockRegistry registry = new HoldfastLockRegistry(client, "");
     LockRegistryLeaderInitiator initiator =
-        new LockRegistryLeaderInitiator(new HoldfastLockRegistry(client, ""), new Named(name));
+        new LockRegistryLeaderInitiator(registry, new Named(name, registry));
     initiator.setApplicationEventPublisher(event -> {});
     initiator.setHeartBeatMillis(10);
     initiator.setBusyWaitMillis(10);
@@ -59,6 +63,7 @@ class LeaderInitiatorTest {
       LockRegistryLeaderInitiator second = initiator("second", two);
       first.start();
       assertThat(next()).isEqualTo("first leads");
+      assertThat(two.election("reports").leader().orElseThrow().value()).contains("first");
       second.start();
       holdfast.expire(one.reads().lock("reports").holders().get(0).session());
       assertThat(new String[] {next(), next()})
