@@ -6,8 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -34,7 +37,7 @@ final class Job {
   private final Duration grace;
   private final Set<Terminated> terminatedHere = new CopyOnWriteArraySet<>();
 
-  private Job(Process command, Optional<JobGuard> guard, Duration grace) {
+  Job(Process command, Optional<JobGuard> guard, Duration grace) {
     this.command = command;
     this.guard = guard;
     this.grace = grace;
@@ -175,7 +178,8 @@ final class Job {
     command.waitFor();
   }
 
-  private void endDescendants() throws InterruptedException {
+  /** A second caller must wait too: it finds no descendants once the command has ended. */
+  private synchronized void endDescendants() throws InterruptedException {
     List<ProcessHandle> all =
         Stream.concat(command.descendants(), Stream.of(command.toHandle())).toList();
     for (ProcessHandle process : all) {
@@ -184,7 +188,11 @@ final class Job {
         terminatedHere.add(new Terminated(process.pid(), name, false));
       }
     }
-    if (!command.waitFor(TimeUnit.MILLISECONDS.convert(grace), TimeUnit.MILLISECONDS)) {
+    try {
+      CompletableFuture.allOf(
+              all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
+          .get(TimeUnit.MILLISECONDS.convert(grace), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException stillRunning) {
       all.forEach(ProcessHandle::destroyForcibly);
     }
   }
