@@ -1,6 +1,7 @@
 package io.holdfast.checker;
 
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note;
 import io.holdfast.checker.model.Model;
@@ -14,7 +15,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,8 +57,29 @@ final class Assertion {
       throw new AssertionError(String.join("\n  ", lines));
     }
     if (judgement.review().hasUncheckedResults() || judgement.review().warning().isPresent()) {
-      notes.forEach(note -> System.err.println("assertLinearizable: warning: " + note));
+      notes.forEach(Assertion::warn);
     }
+    warnOfFunctionsWithoutAnswer();
+  }
+
+  /** Unknown outcomes can explain almost any history, so a call that always throws hides bugs. */
+  private void warnOfFunctionsWithoutAnswer() {
+    Set<String> settled = new HashSet<>();
+    for (Operation it : history.operations()) {
+      if (it.outcome() == Outcome.OK || it.outcome() == Outcome.FAIL) {
+        settled.add(history.recordedFunction(it.id()));
+      }
+    }
+    for (Operation it : history.operations()) {
+      String function = history.recordedFunction(it.id());
+      if (it.error() != null && settled.add(function)) {
+        warn("no call of " + function + " succeeded; the first threw " + it.error());
+      }
+    }
+  }
+
+  private static void warn(String text) {
+    System.err.println("assertLinearizable: warning: " + text);
   }
 
   private @Nullable Failure failure() {

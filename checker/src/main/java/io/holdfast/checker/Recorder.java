@@ -274,6 +274,7 @@ public final class Recorder {
 
   /** The same, with the meanings of results and the unit of TTLs for a built-in model. */
   public void assertLinearizable(Model<?> model, CheckOptions limits, ReadOptions reading) {
+    Objects.requireNonNull(model, "model");
     History history = Review.of(model, history(), reading).history();
     new Assertion(model, new LinearizabilityChecker(limits).judge(model, history))
         .enforce(shared.reports);

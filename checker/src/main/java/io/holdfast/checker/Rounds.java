@@ -36,11 +36,19 @@ final class Rounds {
       throw new AssertionError("a round failed: " + e.getCause(), e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted while waiting for the rounds", e);
+      AssertionError failure = new AssertionError("interrupted while waiting for the rounds", e);
+      started.stream().filter(Thread::isAlive).map(Rounds::stackOf).forEach(failure::addSuppressed);
+      throw failure;
     } finally {
       all.ended.complete(false);
       started.forEach(Thread::interrupt);
     }
+  }
+
+  private static Throwable stackOf(Thread thread) {
+    Throwable stack = new Throwable(thread.getName() + " has not ended");
+    stack.setStackTrace(thread.getStackTrace());
+    return stack;
   }
 
   @SuppressWarnings(

@@ -38,7 +38,18 @@ public interface Model<S> {
 
       @Override
       public Step<S> step(S state, Operation operation) {
-        return step.apply(state, operation);
+        return Objects.requireNonNull(
+            step.apply(state, operation), () -> "it returned no step for " + describe(operation));
+      }
+
+      /** Unlike a file's, a recorded result that equals the input is no mere repetition. */
+      @Override
+      public String describe(Operation operation) {
+        Object output = operation.outcome() == Outcome.OK ? operation.output() : null;
+        return Model.super.describe(operation)
+            + (output != null && output.equals(operation.input())
+                ? " returned " + PlainValues.shown(output)
+                : "");
       }
 
       @Override
