@@ -157,10 +157,14 @@ final class Readings {
         .orElse(List.of(assumed));
   }
 
-  /** A pass that needs TTLs to be milliseconds gets a warning, or if strict a second reading. */
+  /**
+   * A pass that needs TTLs to be milliseconds gets a warning. A strict check gets a second reading
+   * instead, if the history has no tokens and is invalid as that of a plain mutex.
+   */
   private List<Checked> compare(Checked valid, Review seconds) {
     Review review = valid.review();
-    boolean strict = review.isTokenless() && !review.options().infersMeanings();
+    boolean strict =
+        review.isTokenless() && !review.options().infersMeanings() && wasInvalid(review, valid);
     Duration limit = WARNING_TIME.plus(valid.verdict().elapsed().multipliedBy(WARNING_TIME_FACTOR));
     Verdict other =
         check.apply(

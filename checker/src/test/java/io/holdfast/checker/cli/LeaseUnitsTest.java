@@ -94,6 +94,19 @@ class LeaseUnitsTest {
         .isEqualTo(warns);
   }
 
+  @Test
+  void aStrictCheckOnlyWarnsIfAPlainMutexCannotJudgeTheHistory() {
+    String history =
+        """
+        {"client":1,"op":"tryAcquire","input":{"ttl":30},"output":true,"call_ms":0,"return_ms":0}
+        {"client":1,"op":"renew","input":{"ttl":30},"output":true,"call_ms":10,"return_ms":10}
+        {"client":2,"op":"tryAcquire","input":{"ttl":30},"output":true,"call_ms":50,"return_ms":50}
+        """;
+    Said said = Said.of("--model leased-lock --strict-results", history);
+    assertThat(said.code()).as(said.text()).isZero();
+    assertThat(said.text()).contains("warning: this verdict assumes");
+  }
+
   /** Each client has waited longer than its TTL, and they are served last to first. */
   @Test
   void aLongQueueWithoutTokensIsDecided() {
