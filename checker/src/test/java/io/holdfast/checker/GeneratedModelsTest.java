@@ -17,10 +17,12 @@ import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -198,6 +200,69 @@ class GeneratedModelsTest {
         new LinearizabilityChecker(OPTIONS).check(counter, unanswered(200, processes, read));
     assertThat(verdict.conclusion()).isEqualTo(expected);
     assertThat(verdict.partitions().get(0).steps()).isLessThan(1_000);
+  }
+
+  @Test
+  void aModelThatReadsNoTimesIsNotAskedAboutEachRequestInEachState() {
+    AtomicInteger calls = new AtomicInteger();
+    Model<Long> counter =
+        Model.of(
+            0L,
+            (n, op) -> {
+              calls.incrementAndGet();
+              return op.isPending() ? Step.to(n + 1) : Step.expect(op, n, n);
+            });
+    Verdict verdict = new LinearizabilityChecker(OPTIONS).check(counter, unanswered(500, 2, 501));
+    assertThat(verdict.conclusion()).isEqualTo(Conclusion.INVALID);
+    assertThat(calls).hasValueLessThan(5_000);
+  }
+
+  @Test
+  void everyWayToTellTheLastOfEqualRequestsApartIsNoticed() {
+    History history = unanswered(4, 1, 1);
+    Operation last = history.operation(3);
+    List<Function<Operation, Object>> ways =
+        List.of(
+            Operation::id,
+            Operation::invokedAt,
+            Operation::invokedNanos,
+            Operation::returnedNanos,
+            Operation::hashCode,
+            Operation::toString,
+            last::equals,
+            it -> it.equals(last),
+            it -> it.withOutcome(Outcome.OK).id());
+    for (Function<Operation, Object> way : ways) {
+      assertValidIfOnlyTheFourthAdds(history, way);
+    }
+    assertValidIfOnlyTheFourthAdds(unanswered(4, 4, 1), Operation::process);
+  }
+
+  @Test
+  void equalInputsMayDifferInTheirOrder() {
+    HistoryBuilder builder = new HistoryBuilder();
+    for (int i = 0; i < 4; i++) {
+      builder.invoke(0, "add", "", new LinkedHashSet<>(i < 3 ? List.of(1, 2) : List.of(2, 1)), i);
+      builder.info(0, i);
+    }
+    builder.invoke(0, "read", "", null, 4);
+    builder.ok(0, 1L, 4);
+    assertValidIfOnlyTheFourthAdds(builder.build(), it -> String.valueOf(it.input()));
+  }
+
+  private static void assertValidIfOnlyTheFourthAdds(
+      History history, Function<Operation, Object> part) {
+    Object fourth = part.apply(history.operation(3));
+    Model<Long> model =
+        Model.of(
+            0L,
+            (n, op) ->
+                op.isPending()
+                    ? Step.to(part.apply(op).equals(fourth) ? n + 1 : n)
+                    : Step.expect(op, n, n));
+    assertThat(new LinearizabilityChecker(OPTIONS).check(model, history).conclusion())
+        .as("by %s", fourth)
+        .isEqualTo(Conclusion.VALID);
   }
 
   /** The two requests agree at first. Comparing them later applies the first one a second time. */

@@ -1,5 +1,8 @@
 package io.holdfast.checker.history;
 
+import io.holdfast.checker.time.Watch;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +83,7 @@ public record Operation(
   /** The same operation with another outcome and no output. */
   public Operation withOutcome(Outcome other) {
     return new Operation(
-        id,
+        id(),
         process,
         function,
         key,
@@ -96,6 +99,76 @@ public record Operation(
 
   /** Latest time in nanoseconds at which it can have taken effect; unbounded while pending. */
   public long deadlineNanos() {
-    return isPending() ? Long.MAX_VALUE : returnedNanos;
+    return isPending() ? Long.MAX_VALUE : returnedNanos();
+  }
+
+  @Override
+  public @Nullable Object output() {
+    return output instanceof Watch watch ? watch.output() : output;
+  }
+
+  @Override
+  public int id() {
+    noteRead();
+    return id;
+  }
+
+  @Override
+  public int invokedAt() {
+    noteRead();
+    return invokedAt;
+  }
+
+  @Override
+  public int returnedAt() {
+    noteRead();
+    return returnedAt;
+  }
+
+  @Override
+  public long invokedNanos() {
+    noteRead();
+    return invokedNanos;
+  }
+
+  @Override
+  public long returnedNanos() {
+    noteRead();
+    return returnedNanos;
+  }
+
+  /**
+   * Every method that reveals the id, a position or a time must call this, or verdicts are wrong.
+   */
+  private void noteRead() {
+    if (output instanceof Watch watch) {
+      watch.noteRead();
+    }
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Operation that && parts().equals(that.parts());
+  }
+
+  @Override
+  public int hashCode() {
+    return parts().hashCode();
+  }
+
+  private List<?> parts() {
+    return Arrays.asList(
+        id(),
+        process,
+        function,
+        key,
+        input,
+        output(),
+        outcome,
+        invokedAt,
+        returnedAt,
+        invokedNanos,
+        returnedNanos,
+        error);
   }
 }

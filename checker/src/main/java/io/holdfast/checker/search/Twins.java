@@ -2,16 +2,19 @@ package io.holdfast.checker.search;
 
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.time.Deadline;
+import io.holdfast.checker.time.Watch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The optional operations that are interchangeable. A search tries only the earliest open one of
@@ -25,6 +28,9 @@ import java.util.function.LongConsumer;
  * is replaced by the group's k-th earliest, and the search has covered that order. Otherwise the
  * groups are split, and the search must restart.
  *
+ * <p>A step that did not ask when its operation happened also holds for the twins that differ in
+ * nothing else, so these need no steps of their own.
+ *
  * @param <S> type of the model's states
  */
 final class Twins<S> {
@@ -36,6 +42,14 @@ final class Twins<S> {
 
   /** For each optional operation, the previous one of its group, or -1. */
   private final int[] before;
+
+  /**
+   * A number that twins share only if they differ in nothing but their ids, positions and times.
+   */
+  private final int[] content;
+
+  /** By the first operation of a presumed group, how many contents the others have. */
+  private final int[] contents;
 
   /**
    * The presumed groups. Each has the earliest operations of at least two signatures, ascending.
@@ -58,10 +72,35 @@ final class Twins<S> {
     this.transitions = transitions;
     this.reserve = reserve;
     before = new int[problem.source.length];
+    content = new int[presumes ? before.length : 0];
+    contents = new int[content.length];
     if (presumes) {
       groups = groupedBy(firstOfEachKind(), this::request);
+      groups.forEach(this::numberContents);
     }
     link();
+  }
+
+  private void numberContents(List<Integer> group) {
+    Map<Object, Integer> numbers = new HashMap<>();
+    for (int member : group) {
+      Operation told = problem.told(member);
+      Object key =
+          isSimple(told.input()) && isSimple(told.output())
+              ? Arrays.asList(told.process(), told.error(), told.isPending())
+              : (Object) member;
+      content[member] = numbers.computeIfAbsent(key, first -> numbers.size());
+    }
+  }
+
+  /** Other values can be equal and still differ, as sets do in their order. */
+  private static boolean isSimple(@Nullable Object value) {
+    return value == null
+        || value instanceof String
+        || value instanceof Long
+        || value instanceof Integer
+        || value instanceof Boolean
+        || value instanceof Enum;
   }
 
   private List<Integer> firstOfEachKind() {
@@ -106,6 +145,7 @@ final class Twins<S> {
     int[] firstKind = new int[problem.operations.kinds];
     presumedKinds.clear();
     for (List<Integer> group : groups) {
+      contents[group.get(0)] = (int) group.stream().skip(1).map(i -> content[i]).distinct().count();
       for (int member : group) {
         firstKind[problem.kind(member)] = problem.kind(group.get(0));
         presumedKinds.set(problem.kind(member));
@@ -158,28 +198,57 @@ final class Twins<S> {
       int state = unconfirmed.remove();
       if (!groups.stream().allMatch(group -> agrees(group, state))) {
         groups = groups.stream().flatMap(group -> parts(group, state).stream()).toList();
+        link();
         split = true;
       }
       confirmed[state] = needed[state];
-    }
-    if (split) {
-      link();
     }
     return split;
   }
 
   private boolean agrees(List<Integer> group, int state) {
     Object ofFirst = null;
-    for (int at = 1; at < group.size() && problem.invokedAt[group.get(at)] < needed[state]; at++) {
-      if (problem.invokedAt[group.get(at)] >= confirmed[state]) {
-        comparisons++;
+    BitSet settled = new BitSet();
+    int unsettled = contents[group.get(0)];
+    for (int at = 1; at < group.size() && unsettled > 0; at++) {
+      int member = group.get(at);
+      if (problem.invokedAt[member] >= needed[state]) {
+        break;
+      }
+      if (problem.invokedAt[member] < confirmed[state]) {
+        continue;
+      }
+      comparisons++;
+      if (!settled.get(content[member])) {
         ofFirst = ofFirst == null ? effect(state, group.get(0)) : ofFirst;
-        if (!ofFirst.equals(effect(state, group.get(at)))) {
+        Operation told = problem.told(member);
+        Watch watch = new Watch(told.output());
+        if (!ofFirst.equals(transitions.effect(state, watched(told, watch)))) {
           return false;
+        }
+        if (!watch.wasRead()) {
+          settled.set(content[member]);
+          unsettled--;
         }
       }
     }
     return true;
+  }
+
+  private static Operation watched(Operation told, Watch watch) {
+    return new Operation(
+        told.id(),
+        told.process(),
+        told.function(),
+        told.key(),
+        told.input(),
+        watch,
+        told.outcome(),
+        told.invokedAt(),
+        told.returnedAt(),
+        told.invokedNanos(),
+        told.returnedNanos(),
+        told.error());
   }
 
   /** Also splits by process, because a model with owners would cost one restart for each. */
