@@ -32,9 +32,12 @@ public final class Leadership implements AutoCloseable {
     return lease.token();
   }
 
-  /** Whether this is certainly the leader now, and its term has not ended. Never waits. */
+  /**
+   * Whether this is certainly the leader now. With {@link Election#lead(LeaderWork) lead}, it is
+   * false while the work stops. Never waits.
+   */
   public boolean isLeader() {
-    return (term == null || term.isLeader()) && lease.isValid();
+    return term == null ? lease.isValid() : term.leadsWith(lease);
   }
 
   /** Publishes a value for observers, for instance an address; see {@link Lease#publish}. */
@@ -64,8 +67,6 @@ public final class Leadership implements AutoCloseable {
   public void resign() {
     if (term == null) {
       lease.release();
-    } else if (term.isLost()) {
-      throw lease.lost();
     } else {
       term.resign(lease);
     }
@@ -77,7 +78,7 @@ public final class Leadership implements AutoCloseable {
     if (term == null) {
       lease.close();
     } else {
-      term.resign(lease);
+      term.resignQuietly(lease);
     }
   }
 }

@@ -19,10 +19,15 @@ public interface TermWork {
   void start() throws Exception;
 
   /**
-   * Whether {@link #start} is interrupted if the term ends while it runs. If not, a resignation
-   * invalidates its lease, and the close of its session does not wait for it. Read once.
+   * Whether the work is treated as by {@link Election#lead(LeaderWork, LeaderWork)}. Read once.
+   *
+   * <p>Otherwise it is treated as a callback of {@link Election#stand}: it is scheduled on the
+   * callback executor, is never interrupted, leads while its lease is valid, and loses that lease
+   * when its session closes. A resignation invalidates the lease at once, but the lock is still
+   * released only after {@link #stop}. {@link Leadership#resign} waits for the stop for one request
+   * timeout at most, and then for the service.
    */
-  default boolean isInterruptible() {
+  default boolean isSupervised() {
     return true;
   }
 

@@ -29,12 +29,13 @@ final class WorkTerm implements Term {
 
   private record End(LossReason reason, Next next, long atNanos) {}
 
-  private record Started(TermWork work, boolean interruptible) {}
-
   private final Calls calls;
   private final LeaseCore won;
   private final BiFunction<Leadership, WorkTerm, TermWork> factory;
   private final Executor background;
+
+  /** The term's own use of the hold, which outlasts the work's lease. */
+  private final Lease hold;
 
   /** The threads that are in a call of the work. */
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
@@ -47,15 +48,19 @@ final class WorkTerm implements Term {
   /** Whether {@link #isLeader} has been false, as it is for a moment after a system suspend. */
   private volatile boolean doubted;
 
+  /** See {@link TermWork#isSupervised}. */
+  private volatile boolean supervised = true;
+
   /** Guarded by this, as the next two. At first, the term and its preparation. */
   private int steps = 2;
 
-  private @Nullable Started started;
+  private @Nullable TermWork started;
   private @Nullable Thread starting;
 
   WorkTerm(Calls calls, LeaseCore won, BiFunction<Leadership, WorkTerm, TermWork> factory) {
     this.calls = calls;
     this.won = won;
+    this.hold = new Lease(calls, won);
     this.factory = factory;
     this.background = calls.callbacks()::alarm;
   }
@@ -78,25 +83,30 @@ final class WorkTerm implements Term {
         () -> {
           Lease lease = new Lease(calls, won, this::leaseReleased);
           TermWork work = factory.apply(new Leadership(lease, this), this);
-          Started next = new Started(work, work.isInterruptible());
-          work.schedule(() -> start(next));
+          supervised = work.isSupervised();
+          Call scheduling = () -> work.schedule(() -> start(work));
+          if (supervised) {
+            scheduling.run();
+          } else {
+            calls.callbacks().complete(() -> call(scheduling));
+          }
         });
     stepEnded(Runnable::run);
   }
 
-  private void start(Started next) {
+  private void start(TermWork work) {
     synchronized (this) {
       if (end != null || isLost() || started != null) {
         return;
       }
       steps++;
-      started = next;
+      started = work;
       starting = Thread.currentThread();
     }
     call(
         () -> {
           try {
-            next.work().start();
+            work.start();
           } finally {
             startEnded();
           }
@@ -106,7 +116,7 @@ final class WorkTerm implements Term {
 
   private synchronized void startEnded() {
     starting = null;
-    if (end != null) {
+    if (end != null && supervised) {
       boolean unused = Thread.interrupted(); // It must not cut the stop short.
     }
   }
@@ -155,29 +165,51 @@ final class WorkTerm implements Term {
     background.execute(this::beginResignation);
   }
 
-  /** The wait is brief, because the work's stop may be waiting for the caller. */
+  /** What the work's {@link Leadership} says. */
+  boolean leadsWith(Lease lease) {
+    return (!supervised || isLeader()) && lease.isValid();
+  }
+
+  /** The wait for the work is limited, because its stop may be waiting for the caller. */
   void resign(Lease lease) {
-    beginResignation();
-    if (startsUninterruptibly()) {
-      lease.close();
+    if (supervised) {
+      if (isLost()) {
+        throw lease.lost();
+      }
+      resignQuietly(lease);
+    } else if (!lease.isReleased()) {
+      resignBy(lease::release);
+      if (canBeAwaited() && calls.isDoneWithin(stopNanosLeft(), stopped)) {
+        Calls.join(released);
+      }
     }
-    if (canBeAwaited() && won.loss() == null) {
+  }
+
+  void resignQuietly(Lease lease) {
+    resignBy(lease::close);
+    if (canBeAwaited() && !isLost()) {
       calls.awaitBriefly(released);
     }
   }
 
-  /** The end of its lease may be all that such a start waits for. */
-  private synchronized boolean startsUninterruptibly() {
-    return starting != null && started != null && !started.interruptible();
+  /** Unsupervised work is not interrupted, so the end of its lease may be all that it sees. */
+  private void resignBy(Runnable releaseOfLease) {
+    // A release ends the term too, but on another thread, which would cancel the caller.
+    if (supervised || threads.contains(Thread.currentThread())) {
+      beginResignation();
+    }
+    if (!supervised) {
+      releaseOfLease.run();
+    }
   }
 
-  boolean isLost() {
+  private boolean isLost() {
     return won.loss() != null;
   }
 
   private void beginResignation() {
     boolean byWork = threads.contains(Thread.currentThread());
-    end(Next.CAMPAIGN_AT_LIMITED_RATE, background, !byWork);
+    end(supervised ? Next.CAMPAIGN_AT_LIMITED_RATE : Next.CAMPAIGN, background, !byWork);
   }
 
   @Override
@@ -198,10 +230,10 @@ final class WorkTerm implements Term {
         return false;
       }
       end = new End(reason, next, calls.nanoTime());
-      if (starting != null && started != null && started.interruptible()) {
+      if (starting != null && supervised) {
         starting.interrupt();
       }
-      cancelled = cancel && starting != null && started != null ? started.work() : null;
+      cancelled = cancel && starting != null ? started : null;
     }
     calls.inside(() -> calls.later(calls.requestTimeoutNanos(), this::reportIfRunning));
     if (cancelled == null) {
@@ -218,7 +250,7 @@ final class WorkTerm implements Term {
   }
 
   private void stepEnded(Executor stopper) {
-    Started last;
+    TermWork last;
     End how;
     synchronized (this) {
       how = end;
@@ -230,7 +262,7 @@ final class WorkTerm implements Term {
     if (last == null) {
       release(how.next());
     } else {
-      stopper.execute(() -> stop(last.work(), how));
+      stopper.execute(() -> stop(last, how));
     }
   }
 
@@ -257,7 +289,7 @@ final class WorkTerm implements Term {
   private void release(Next next) {
     calls.inside(
         () -> {
-          new Lease(calls, won).release(0, Calls.completing(released, Failures::exception));
+          hold.release(0, Calls.completing(released, hold::exception));
           stopped.complete(next);
           vacated.complete(true);
         });
@@ -284,8 +316,11 @@ final class WorkTerm implements Term {
 
   @Override
   public CompletableFuture<?> vacate() {
+    if (!supervised) {
+      return CompletableFuture.allOf();
+    }
     end(background);
-    return canBeAwaited() && !startsUninterruptibly() ? vacated : CompletableFuture.allOf();
+    return canBeAwaited() ? vacated : CompletableFuture.allOf();
   }
 
   @Override

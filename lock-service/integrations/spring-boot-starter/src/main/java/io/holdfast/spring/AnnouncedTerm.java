@@ -39,7 +39,9 @@ final class AnnouncedTerm implements TermWork {
   /** The holds of running calls, each with its release. */
   private final Map<Hold, CompletableFuture<Boolean>> holds = new ConcurrentHashMap<>();
 
+  private volatile boolean over;
   private volatile boolean cancelled;
+  private volatile boolean endAnnounced;
 
   AnnouncedTerm(Application application, Leadership leadership, Runnable stopped) {
     this.application = application;
@@ -52,6 +54,15 @@ final class AnnouncedTerm implements TermWork {
 
   Leadership leadership() {
     return leadership;
+  }
+
+  /** Whether new calls may start. An unsupervised leadership lasts until its work has stopped. */
+  boolean isCurrent() {
+    return !over && leadership.isLeader();
+  }
+
+  void markOver() {
+    over = true;
   }
 
   @Override
@@ -73,10 +84,10 @@ final class AnnouncedTerm implements TermWork {
         application
             .announcer()
             .publish(new LeadershipGrantedEvent(election, leadership), () -> !cancelled);
-    if (leadership.isLeader() || !application.supervised()) {
+    if (isSupervised() ? leadership.isLeader() : !endAnnounced) {
       application.calls().remove(this);
     } // Otherwise a shutdown goes on waiting, for the listeners of the end.
-    if (succeeded || !leadership.isLeader()) {
+    if (succeeded || !isCurrent()) {
       return;
     }
     if (application.supervised()) {
@@ -102,14 +113,14 @@ final class AnnouncedTerm implements TermWork {
   }
 
   @Override
-  public boolean isInterruptible() {
+  public boolean isSupervised() {
     return application.supervised();
   }
 
   @Override
   public void cancel(LossReason reason) {
     cancelled = true;
-    if (!isInterruptible()) { // The listener of the grant may be waiting for this event.
+    if (!isSupervised()) { // The listener of the grant may be waiting for this event.
       announceEnd(reason);
     }
   }
@@ -131,6 +142,7 @@ final class AnnouncedTerm implements TermWork {
     application
         .announcer()
         .publish(new LeadershipLostEvent(election, leadership.token(), reason), () -> true);
+    endAnnounced = true;
   }
 
   /** A share in the term's hold, for one call. */

@@ -68,7 +68,7 @@ public final class HoldfastElections implements SmartLifecycle {
   private Optional<AnnouncedTerm> term(String election) {
     return Optional.ofNullable(standings.get(election))
         .map(standing -> standing.term)
-        .filter(term -> term.leadership().isLeader());
+        .filter(AnnouncedTerm::isCurrent);
   }
 
   /**
@@ -152,6 +152,7 @@ public final class HoldfastElections implements SmartLifecycle {
       synchronized (this) {
         last = campaign;
         campaign = null;
+        Optional.ofNullable(term).ifPresent(AnnouncedTerm::markOver);
       }
       if (last != null) {
         last.close();
