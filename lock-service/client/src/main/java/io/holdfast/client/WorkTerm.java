@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import io.holdfast.api.Reply;
 import io.holdfast.client.internal.ClientLog;
+import io.holdfast.client.internal.Ignored;
 import io.holdfast.client.internal.LeaseCore;
 import io.holdfast.client.internal.work.WorkThreads;
 import java.lang.System.Logger.Level;
@@ -71,6 +72,8 @@ final class WorkTerm implements Term {
         () -> {
           if (isLost()) {
             background.execute(() -> end(Next.CAMPAIGN, Runnable::run, true));
+            // The service may still have the hold. Deposed work gets a TTL to stop.
+            calls.later(won.session().ttlNanos(), () -> hold.release(0, Ignored.INSTANCE));
             vacated.complete(true);
           }
           CompletableFuture<Void> unused = stopped.thenAccept(over);

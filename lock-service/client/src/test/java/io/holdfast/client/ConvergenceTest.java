@@ -225,6 +225,26 @@ class ConvergenceTest {
   }
 
   @Test
+  void unconfirmedHoldOfALeaderThatHangsIsReleasedAfterATtl() {
+    TermWork neverStops =
+        new TermWork() {
+          @Override
+          public void start() {}
+
+          @Override
+          public CompletableFuture<?> stop(LossReason reason) {
+            return new CompletableFuture<>();
+          }
+        };
+    client.election("x").leadWith(me -> neverStops);
+    script.line().answer(Request.Acquire.class, granted("x", 4));
+    omitALossThatCannotBeChecked();
+    assertThat(released()).isEmpty();
+    script.advanceMillis(TTL_MILLIS);
+    assertThat(released()).containsExactly(4L);
+  }
+
+  @Test
   void listedHoldThatTheClientDidNotAskForIsLeftAlone() {
     Lease lease = script.held(lock);
     script.holds = List.of(new Grant("x", 4), new Grant("y", 9));
