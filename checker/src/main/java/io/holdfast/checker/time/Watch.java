@@ -4,13 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Observes whether a model asks when an operation happened, by its id, positions or times. A record
- * has no room for this, so it wraps the output in a copy of the operation, whose accessors hide it.
+ * has no field for this, so it wraps the output in a copy of the operation, whose accessors hide
+ * it.
  */
 public final class Watch {
   private final @Nullable Object output;
   private boolean wasRead;
 
-  /** Stands in for this output. */
+  /** Wraps this output. */
   public Watch(@Nullable Object output) {
     this.output = output;
   }
