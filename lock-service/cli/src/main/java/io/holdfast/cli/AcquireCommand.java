@@ -86,6 +86,8 @@ final class AcquireCommand implements Callable<Integer> {
     boolean opened = session == 0;
     if (opened) {
       session = admin.openSession(ttl, "holdfast acquire on " + hostName()).session();
+    } else if (!wait.isZero()) {
+      ttl = Duration.ofMillis(admin.keepAlive(session).reply().ttlMillis());
     }
     ScheduledExecutorService renewal =
         Executors.newSingleThreadScheduledExecutor(

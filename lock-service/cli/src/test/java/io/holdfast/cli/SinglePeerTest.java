@@ -113,6 +113,24 @@ class SinglePeerTest {
   }
 
   @Test
+  void aWaitingAcquireRenewsAGivenSessionAtThePaceOfItsOwnTtl() throws Exception {
+    try (HoldfastServer peer = HoldfastServer.start(config(Map.of(), "data"))) {
+      assertThat(acquire("--ttl=5m")).startsWith("granted");
+      long session = admin.openSession(Duration.ofSeconds(5), "test").session();
+
+      assertThat(acquire("--ttl=5m --wait=6s --session=" + session)).startsWith("busy");
+    }
+  }
+
+  private String acquire(String options) throws Exception {
+    String line = "acquire a --timeout=1m -e " + plan.peer(1).clientAddress() + " " + options;
+    try (RunningCommand command = new RunningCommand(List.of(line.split(" ")))) {
+      command.awaitExit();
+      return command.output();
+    }
+  }
+
+  @Test
   void deployedFilesKeepTheMaximumTtlOfACluster() throws Exception {
     assertThat(acceptsAnHour(Map.of())).isTrue();
     assertThat(acceptsAnHour(DEPLOYED)).isTrue();
