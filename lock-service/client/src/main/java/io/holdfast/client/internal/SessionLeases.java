@@ -30,10 +30,6 @@ final class SessionLeases {
     return leases.isEmpty();
   }
 
-  int size() {
-    return leases.size();
-  }
-
   void add(LeaseCore lease) {
     leases.add(lease);
   }

@@ -230,11 +230,6 @@ public final class Peer implements PeerPort, AutoCloseable {
     return node.execute(turned::countDown) && turned.await(millisMax, TimeUnit.MILLISECONDS);
   }
 
-  /** The port where other peers reach this one; useful if the configured port was 0. */
-  public int peerPort() {
-    return transport.port();
-  }
-
   @Override
   public List<String> clientAddresses() {
     return service.clientAddresses();
