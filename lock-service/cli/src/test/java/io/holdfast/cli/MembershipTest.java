@@ -99,6 +99,9 @@ class MembershipTest {
         newcomers.start(2);
         assertThat(member(all, add(all, 2))).as(err.toString()).isZero();
         promote(all, 2);
+        assertThat(member(all, "demote", "2")).as(err.toString()).isZero();
+        assertThat(member(all, "demote", "1")).as("the last voter").isEqualTo(ExitCodes.REFUSED);
+        promote(all, 2);
         assertThat(member(all, "remove", "1")).as(err.toString()).isZero();
         founder.killAll();
         newcomers.awaitReady(PATIENCE);

@@ -8,18 +8,22 @@ import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
+import io.holdfast.api.RunOutcome;
 import io.holdfast.locks.Limit;
 import io.holdfast.locks.LockName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What the leader allows, whatever the peer before it let through. */
 class AuthorityTest {
+  private static final long NOW = 1_780_362_000_000L;
+
   private final List<String> taken = new ArrayList<>();
   private final ServiceCluster cluster =
       new ServiceCluster(
@@ -30,6 +34,7 @@ class AuthorityTest {
                   .withLimits(
                       Map.of(Limit.SESSIONS, 6L, Limit.WAITERS_PER_LOCK, 4L, Limit.LOCKS, 6L))
                   .withBounds(new PeerServiceSettings.Bounds(100, 100, 100, 4, 100, 4, 4))
+                  .withPeriods(PeriodSettings.byClock(() -> NOW))
                   .withAuthority(new NamedAdministrator(), 50));
 
   private final List<Long> takenAt = new ArrayList<>();
@@ -69,6 +74,36 @@ class AuthorityTest {
     assertThat(callAs(client, "ops", new Request.CloseSession(alices)))
         .isEqualTo(new Reply.SessionClosed(alices));
     assertThat(client.awaitEvent(Event.SessionEnded.class).session()).isEqualTo(alices);
+  }
+
+  @Test
+  void aSkipNamesTheRunOnlyToThoseWhoMayReadTheJob() {
+    HoldsOfClientsTest.activate(cluster);
+    ServiceCluster.Client client = cluster.client(cluster.settledLeader());
+    Reply.Granted run = (Reply.Granted) callAs(client, "bob", hiddenJob(1));
+    callAs(
+        client,
+        "bob",
+        new Request.Release(
+            run.session(),
+            RequestId.of(1),
+            0,
+            run.lock(),
+            "main",
+            run.token(),
+            0,
+            RunOutcome.SUCCEEDED));
+
+    assertThat(callAs(client, "ops", hiddenJob(2)))
+        .extracting("skip.run.owner", "skip.run.token")
+        .containsExactly("main", run.token());
+    assertThat(callAs(client, "alice", hiddenJob(3)))
+        .extracting("skip.run.owner", "skip.run.token")
+        .containsExactly("", 0L);
+  }
+
+  private static Request hiddenJob(int request) {
+    return PeriodServiceTest.inItsOwnSession(new UUID(0, request).toString(), "b/job", NOW);
   }
 
   @Test

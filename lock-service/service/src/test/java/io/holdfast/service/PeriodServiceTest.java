@@ -112,6 +112,36 @@ class PeriodServiceTest {
   }
 
   @Test
+  void aRetryThatOpensItsOwnSessionKeepsItsAnswerWhenTheClockStepsBack() {
+    Request accepted = inItsOwnSession("0f8fad5b-d9cb-469f-a165-70867728950e", "job", TODAY);
+    client.call(Reply.Granted.class, accepted);
+
+    wallMillis -= DAY;
+
+    assertThat(client.call(Reply.Granted.class, accepted).repeated()).isTrue();
+    Request another = inItsOwnSession("7c9e6679-7425-40de-944b-e07fc1f90ae7", "job", TODAY);
+    assertThat(client.call(Reply.Failed.class, another).field()).isEqualTo("period");
+  }
+
+  static Request inItsOwnSession(String key, String lock, long period) {
+    return new Request.Acquire(
+        0,
+        60_000,
+        RequestId.of(key),
+        0,
+        lock,
+        "main",
+        AcquireMode.exclusive(),
+        0,
+        0,
+        null,
+        null,
+        false,
+        List.of(),
+        new PeriodRequest(period, null, period + DAY, 0));
+  }
+
+  @Test
   void theLeaderWarnsOfEachSupersededRequestAlsoInTheQueue() {
     Reply.Granted first = client.call(Reply.Granted.class, ask("job", TODAY - 2 * DAY, 0));
     client.call(Reply.Queued.class, ask("job", TODAY, -1));

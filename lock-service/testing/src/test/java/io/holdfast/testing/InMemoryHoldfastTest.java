@@ -21,6 +21,7 @@ import io.holdfast.client.Session;
 import io.holdfast.client.SessionLostException;
 import io.holdfast.client.Watch;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +55,48 @@ class InMemoryHoldfastTest {
     assertThat(client.lock("a").tryAcquire()).isEmpty();
     lease.release();
     assertThat(other.lock("a").tryAcquire()).isPresent();
+  }
+
+  @Test
+  void aSessionHasItsOwnTtlAndAnnouncesItsEnd() throws Exception {
+    List<String> ends = new ArrayList<>();
+    Session session = client.newSession(WAIT).onEnd(ends::add);
+    assertThat(session.ttl()).isEqualTo(WAIT);
+    assertThat(session.remaining()).isPositive().isLessThanOrEqualTo(WAIT);
+    assertThat(ends).isEmpty();
+
+    holdfast.expire(session.id());
+
+    assertThat(ends).hasSize(1);
+    assertThat(session.remaining()).isZero();
+    session.onEnd(ends::add);
+    assertThat(ends).as("a late listener is called too").hasSize(2);
+  }
+
+  @Test
+  void aGroupNamesTheLeaseThatItLost() throws Exception {
+    List<Lease> lost = new ArrayList<>();
+    LeaseGroup group = client.acquireAll("a", "b").onLost(lost::add).requireValid();
+
+    other.forceRelease("b");
+
+    assertThat(lost).containsExactly(group.lease("b"));
+    assertThatThrownBy(group::requireValid)
+        .isInstanceOfSatisfying(
+            LeaseLostException.class,
+            it -> {
+              assertThat(it.lock()).isEqualTo("b");
+              assertThat(it.token()).isEqualTo(group.lease("b").token());
+            });
+  }
+
+  @Test
+  void theWallClockMovesWithTheTest() {
+    Instant start = Instant.parse("2026-03-02T02:00:00Z");
+    try (InMemoryHoldfast dated = new InMemoryHoldfast(start)) {
+      dated.advance(WAIT);
+      assertThat(dated.instant()).isEqualTo(start.plus(WAIT));
+    }
   }
 
   @Test

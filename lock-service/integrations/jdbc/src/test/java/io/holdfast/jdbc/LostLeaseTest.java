@@ -55,6 +55,19 @@ class LostLeaseTest {
   }
 
   @Test
+  void aFenceShutsOutTheFormerHolderBeforeTheNextOneWrites() throws Exception {
+    Lease lost = paused.lock("accounts/7").acquire();
+    next.forceRelease("accounts/7");
+    Lease current = next.lock("accounts/7").acquire();
+
+    transaction.executeWithoutResult(
+        status -> jdbc.execute((Connection connection) -> guard.fence(connection, current)));
+
+    assertThatThrownBy(() -> pay(lost, 11)).isInstanceOf(StaleTokenException.class);
+    assertThat(balance()).isZero();
+  }
+
+  @Test
   void aClientThatWasPausedBeyondItsTtlChangesNothing() throws Exception {
     Lease lost = paused.lock("accounts/7").acquire();
     pay(lost, 10);

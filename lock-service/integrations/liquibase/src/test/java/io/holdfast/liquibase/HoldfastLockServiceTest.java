@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Lease;
 import io.holdfast.client.LockInfo;
 import io.holdfast.testing.InMemoryHoldfast;
 import java.sql.Connection;
@@ -133,6 +134,23 @@ class HoldfastLockServiceTest {
           .singleElement()
           .satisfies(lock -> assertThat(lock.getLockedBy()).isEqualTo("billing on host-7"));
       liquibase.forceReleaseLocks();
+      assertThat(lock().holders()).isEmpty();
+    }
+  }
+
+  @Test
+  void aWaitThatEndsNamesTheHolder() throws Exception {
+    try (Liquibase liquibase = Deployment.liquibase()) {
+      HoldfastLockService service = new HoldfastLockService();
+      service.setDatabase(liquibase.getDatabase());
+      service.setChangeLogLockWaitTime(0);
+      Lease held = other.lock(LOCK).owner("billing on host-7").acquire();
+
+      assertThatThrownBy(service::waitForLock).hasMessageContainingAll(LOCK, "billing on host-7");
+
+      held.release();
+      assertThat(service.acquireLock()).isTrue();
+      service.destroy();
       assertThat(lock().holders()).isEmpty();
     }
   }

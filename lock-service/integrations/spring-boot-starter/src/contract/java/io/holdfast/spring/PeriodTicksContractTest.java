@@ -11,6 +11,8 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -234,6 +236,35 @@ class PeriodTicksContractTest extends PeriodFixture {
   @Test
   void aQualifierChoosesTheScheduler() {
     runsOnceASecondOnItsOwnScheduler(Qualified.class);
+  }
+
+  static class Unguarded {
+    private final Set<String> ran = ConcurrentHashMap.newKeySet();
+
+    @Scheduled(fixedRate = 60_000)
+    @Scheduled(fixedRate = 60_000, initialDelay = 60_000)
+    public void atARate() {
+      ran.add("rate");
+    }
+
+    @Scheduled(fixedDelay = 60_000)
+    @Scheduled(fixedDelay = 60_000, initialDelay = 60_000)
+    public void withADelay() {
+      ran.add("delay");
+    }
+
+    @Scheduled(initialDelay = 1)
+    public void once() {
+      ran.add("once");
+    }
+  }
+
+  @Test
+  void tasksWithoutACronExpressionRunBesideAJob() {
+    Unguarded tasks =
+        start(Plain.class, OwnPool.class, Unguarded.class).context().getBean(Unguarded.class);
+
+    await("each task").until(() -> tasks.ran.equals(Set.of("rate", "delay", "once")));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.holdfast.server.transport;
 import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.fixtures.Waits;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.CodecException.Reason;
 import io.holdfast.raft.message.FrameCodec;
@@ -68,6 +69,30 @@ class HostileBytesTest {
       assertThat(one.transport.metrics().listenerFailures()).isZero();
     } finally {
       for (Socket socket : open) {
+        socket.close();
+      }
+    }
+  }
+
+  @Test
+  void silentConnectionsAreClosedWhenTheyFillThePort() throws Exception {
+    List<Socket> silent = new ArrayList<>();
+    try (TestPeer one = TestPeer.start(1);
+        TestPeer two = TestPeer.start(2)) {
+      TestPeer.connect(one, two);
+      two.echo();
+      one.roundTrip(two.id, 1);
+      for (int i = 0; i <= ConnectionEvents.INCOMING_MAX; i++) {
+        silent.add(new Socket(InetAddress.getLoopbackAddress(), one.transport.port()));
+      }
+
+      silent.get(0).setSoTimeout((int) Waits.TIMEOUT.toMillis());
+      assertThat(silent.get(0).getInputStream().readAllBytes())
+          .as("no more than JGroups' closing mark")
+          .hasSizeLessThanOrEqualTo(Integer.BYTES);
+      one.roundTrip(two.id, 2);
+    } finally {
+      for (Socket socket : silent) {
         socket.close();
       }
     }

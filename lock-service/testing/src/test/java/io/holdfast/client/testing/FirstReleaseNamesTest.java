@@ -29,6 +29,23 @@ class FirstReleaseNamesTest {
   }
 
   @Test
+  void aFrozenClientIsServedAfterHealing() {
+    InMemoryHoldfast holdfast = new InMemoryHoldfast();
+    HoldfastClient client =
+        holdfast.newClient(options -> options.sessionTtl(Duration.ofMinutes(1)));
+    holdfast.freeze(client);
+    CompletableFuture<Lease> lease = client.lock("a").acquireAsync();
+    holdfast.advance(Duration.ofSeconds(1));
+    assertThat(lease).isNotDone();
+
+    holdfast.heal(client);
+    holdfast.advance(Duration.ofSeconds(8));
+
+    assertThat(lease).isCompletedWithValueMatching(it -> it.sessionTtl().toMinutes() == 1);
+    assertThat(holdfast.now()).hasSeconds(9);
+  }
+
+  @Test
   void aStalledRuntimeRunsItsTimersLate() {
     ManualRuntime runtime = new ManualRuntime(1);
     List<Long> ranAt = new ArrayList<>();

@@ -7,10 +7,12 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.spring.HoldfastElections;
 import io.holdfast.spring.HoldfastLock;
 import io.holdfast.testing.InMemoryHoldfast;
+import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -62,6 +64,26 @@ class HoldfastAutoConfigurationTest {
           assertThat(context.getBean(HealthIndicator.class).health().getStatus())
               .isEqualTo(Status.UP);
         });
+  }
+
+  @Test
+  void locksAreObservedOnRequest() {
+    List<String> observed = new CopyOnWriteArrayList<>();
+    ObservationRegistry registry = ObservationRegistry.create();
+    registry.observationConfig().observationHandler(it -> observed.add(it.getName()));
+    ApplicationContextRunner withRegistry =
+        inMemory
+            .withConfiguration(AutoConfigurations.of(HoldfastObservationAutoConfiguration.class))
+            .withBean(ObservationRegistry.class, () -> registry);
+
+    withRegistry.run(
+        context -> context.getBean(HoldfastClient.class).lock("a").acquire().release());
+    assertThat(observed).isEmpty();
+
+    withRegistry
+        .withPropertyValues("holdfast.observations=true")
+        .run(context -> context.getBean(HoldfastClient.class).lock("a").acquire().release());
+    assertThat(observed).containsExactly("holdfast.lock.acquire", "holdfast.lock.hold");
   }
 
   @Test
