@@ -187,11 +187,6 @@ final class Operations<S> {
     return all.length;
   }
 
-  /** The ids of all, ascending. */
-  int[] ids() {
-    return Arrays.stream(all).mapToInt(Operation::id).toArray();
-  }
-
   /** Number of the operation with this id; -1 when it says nothing or is not among them. */
   int indexOf(int id) {
     int low = 0;

@@ -138,11 +138,6 @@ final class Transitions<S> {
     return single(states.get(state));
   }
 
-  /** How many states were met. */
-  int size() {
-    return states.size();
-  }
-
   void releaseMemory() {
     budget.release(reservedBytes);
     reservedBytes = 0;

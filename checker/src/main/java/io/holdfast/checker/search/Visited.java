@@ -76,10 +76,6 @@ final class Visited {
     return true;
   }
 
-  int size() {
-    return entryCount;
-  }
-
   void releaseMemory() {
     budget.release(reservedBytes);
     reservedBytes = 0;
