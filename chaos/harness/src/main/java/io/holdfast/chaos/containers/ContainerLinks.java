@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.testcontainers.containers.GenericContainer;
@@ -63,10 +64,8 @@ final class ContainerLinks implements Links {
     PacketFilter filter = new PacketFilter("iptables", CUTS);
     for (Map.Entry<Integer, Set<Integer>> at : PacketFilter.sendersByReceiver(oneWay).entrySet()) {
       List<String> rules =
-          at.getValue().stream()
-              .map(from -> filter.drop(containers.get(from).plan().address()))
-              .toList();
-      containers.get(at.getKey()).inNetwork(String.join("\n", rules));
+          at.getValue().stream().map(from -> filter.drop(peer(from).plan().address())).toList();
+      peer(at.getKey()).inNetwork(String.join("\n", rules));
     }
   }
 
@@ -79,7 +78,7 @@ final class ContainerLinks implements Links {
 
   @Override
   public long lost(int peer) throws IOException, InterruptedException {
-    return dropped(engine, containers.get(peer).holder(), CUTS);
+    return dropped(engine, peer(peer).holder(), CUTS);
   }
 
   @Override
@@ -95,6 +94,10 @@ final class ContainerLinks implements Links {
       }
     }
     return packets;
+  }
+
+  private PeerContainers peer(int number) {
+    return Objects.requireNonNull(containers.get(number), "no such peer");
   }
 
   /** Packets that the rules of a chain have dropped since they were made. */
