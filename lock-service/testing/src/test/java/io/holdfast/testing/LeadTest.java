@@ -101,7 +101,7 @@ class LeadTest {
 
   @ParameterizedTest
   @EnumSource
-  @Promise("Slower work is logged as an error and **keeps the lock**")
+  @Promise("Slower work **keeps the lock**")
   void aVoluntaryEndReleasesOnlyAfterTheWorkHasEnded(Voluntary how) throws Exception {
     Session session = client.newSession();
     Candidate candidate = session.election("e").lead(this::stopsSlowly);
