@@ -41,6 +41,7 @@ final class Contender {
   private boolean refused;
   private boolean declined;
   private boolean hasRead;
+  private long readToken;
   private long answerNanos;
 
   /**
@@ -117,6 +118,11 @@ final class Contender {
     return context.canRead()
         ? read(lock).thenApply(done -> hasRead)
         : contend(lock).thenApply(it -> it != Answer.NONE);
+  }
+
+  /** Whether its last read showed this hold. */
+  boolean hasSeen(Held held) {
+    return readToken != 0 && readToken == held.hold().token();
   }
 
   /** Ends the session of a hold at one peer. If that is confirmed, renews it at another. */
@@ -219,6 +225,7 @@ final class Contender {
           .whenComplete(
               (reading, thrown) -> {
                 hasRead = thrown == null;
+                readToken = hasRead ? reading.token() : 0;
                 noteAnswer(Answers.Call.READ, lock, thrown);
               });
     }

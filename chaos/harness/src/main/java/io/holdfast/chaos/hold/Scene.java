@@ -261,15 +261,20 @@ public final class Scene {
                       CompletableFuture<Void> seen = askAboutFirst(serving, idle);
                       played.complete(true);
                       return withinHold(seen)
-                          .thenRun(() -> markEnd(held))
+                          .thenRun(() -> markEnd(held, serving))
                           .thenCompose(over -> granted.release(held))
                           .thenCompose(released -> seen);
                     }));
   }
 
   /** Only an answer about a lock that is still held can show a stale peer. */
-  private void markEnd(Held first) {
-    boolean isAnswered = silent.isEmpty() && first.hold().remainingNanos() > 0;
+  private void markEnd(Held first, int serving) {
+    // A client gives up its lease before the service does.
+    boolean wasHeld =
+        first.hold().remainingNanos() > 0
+            || askers.keySet().stream()
+                .allMatch(peer -> peer == serving || asker(peer).hasSeen(first));
+    boolean isAnswered = silent.isEmpty() && wasHeld;
     context
         .recorder()
         .mark("harness", isAnswered ? Scenes.ANSWERED_MARK : Scenes.UNANSWERED_MARK, locks);

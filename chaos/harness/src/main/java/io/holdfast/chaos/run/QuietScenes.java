@@ -38,6 +38,9 @@ final class QuietScenes {
   /** For the messages in flight to reach the old leader, before its links change. */
   private static final long ARRIVAL_MILLIS = 30;
 
+  /** While no played scene has been answered, this many are tried even if the time is up. */
+  private static final int TRIES_MAX = 3;
+
   private final ClusterUnderTest cluster;
   private final Scenes scenes;
   private final Recovery recovery;
@@ -64,6 +67,8 @@ final class QuietScenes {
     int injected = 0;
     int aimed = 0;
     int playedBefore = played;
+    boolean isAnswered = false;
+    boolean needsAnswer = false;
     String error = null;
     clock
         .progress()
@@ -77,7 +82,7 @@ final class QuietScenes {
       Scene scene = scenes.open(leader);
       try {
         // The last preparation shows that the cluster has recovered.
-        if (!await(scene.prepared()) || clock.nowMillis() >= endMillis) {
+        if (!await(scene.prepared()) || (clock.nowMillis() >= endMillis && !needsAnswer)) {
           break;
         }
         startMillis = injected++ == 0 ? clock.nowMillis() : startMillis;
@@ -89,8 +94,9 @@ final class QuietScenes {
       }
       if (scene.played().getNow(false)) {
         // Its repeated requests would be other traffic in the next scene.
-        boolean unused = await(scene.answered());
+        isAnswered |= await(scene.answered());
       }
+      needsAnswer = played > playedBefore && !isAnswered && injected < TRIES_MAX;
     }
     if (injected == 0) {
       return Optional.empty();
