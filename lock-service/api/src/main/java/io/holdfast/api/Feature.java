@@ -48,7 +48,9 @@ public enum Feature {
   /** A standby's attempt counts once it has confirmed its start, and a retry can be delayed. */
   CONFIRMED_STARTS(9),
   /** A job's record has its schedule and its recent periods, and can be repaired or retired. */
-  JOB_HISTORY(9);
+  JOB_HISTORY(9),
+  /** Remembered responses are evicted to make space, and never cause a refusal. */
+  RESPONSE_EVICTION(10);
 
   private final int level;
 
