@@ -62,8 +62,13 @@ final class SessionTable {
 
   /** The session with the least id above this one. */
   @Nullable SessionRecord above(long id) {
+    return between(id, Long.MAX_VALUE);
+  }
+
+  /** The session with the least id strictly between the two. */
+  @Nullable SessionRecord between(long id, long below) {
     int at = Arrays.binarySearch(ids, 0, end, id);
-    for (int next = at < 0 ? -at - 1 : at + 1; next < end; next++) {
+    for (int next = at < 0 ? -at - 1 : at + 1; next < end && ids[next] < below; next++) {
       if (records[next] != null) {
         return records[next];
       }

@@ -2,7 +2,6 @@ package io.holdfast.locks;
 
 import io.holdfast.raft.spi.StateMachine.SnapshotView;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -10,10 +9,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state at one moment. Sessions and locks are read in the order of their keys from the live
  * tables; if one of them changes before the reader reaches it, the view keeps its old state; it
- * skips new ones. So nothing is copied at the beginning, and at worst everything once.
+ * skips new ones. So nothing is copied at the beginning, and at worst everything once. The reader
+ * passes each record once, and the work for a piece is proportional to its maximum size.
  */
 final class StateView implements SnapshotView {
   private static final int BYTES_MIN = 1_024;
+
+  /** A piece ends early once it has skipped one new lock for this many bytes of its size. */
+  private static final int BYTES_PER_SKIP = 4;
+
+  private static final byte[] NO_FRAME_YET = {};
 
   private enum Stage {
     HEADER,
@@ -43,6 +48,7 @@ final class StateView implements SnapshotView {
   private long lockCount;
   private byte[] frame;
   private int frameAt;
+  private int skipsLeft;
   private boolean closed;
 
   StateView(State state) {
@@ -83,13 +89,14 @@ final class StateView implements SnapshotView {
     }
     byte[] chunk = new byte[bytesMax];
     int filled = 0;
-    while (filled < bytesMax && (frameAt < frame.length || nextFrame())) {
+    skipsLeft = bytesMax / BYTES_PER_SKIP;
+    while (filled < bytesMax && skipsLeft > 0 && (frameAt < frame.length || nextFrame())) {
       int moved = Math.min(bytesMax - filled, frame.length - frameAt);
       System.arraycopy(frame, frameAt, chunk, filled, moved);
       frameAt += moved;
       filled += moved;
     }
-    if (filled == 0) {
+    if (filled == 0 && stage == Stage.DONE) {
       return null;
     }
     return filled == bytesMax ? chunk : Arrays.copyOf(chunk, filled);
@@ -135,42 +142,44 @@ final class StateView implements SnapshotView {
     };
   }
 
+  /** Every changed session is kept and new ones have the highest ids, so none needs skipping. */
   private byte @Nullable [] nextSession() {
-    SessionRecord live = state.sessions.above(lastSession);
-    while (live != null && live.settledForView >= number) {
-      live = state.sessions.above(live.id);
+    long firstKept = keptSessions.isEmpty() ? Long.MAX_VALUE : keptSessions.firstKey();
+    SessionRecord live = state.sessions.between(lastSession, firstKept);
+    if (live != null && live.settledForView < number) {
+      sessionCount++;
+      lastSession = live.id;
+      return format.session(live);
     }
-    Map.Entry<Long, byte[]> kept = keptSessions.firstEntry();
-    if (live == null && kept == null) {
+    if (keptSessions.isEmpty()) {
       return null;
     }
     sessionCount++;
-    if (kept != null && (live == null || kept.getKey() < live.id)) {
-      lastSession = kept.getKey();
-      keptSessions.pollFirstEntry();
-      return kept.getValue();
-    }
-    lastSession = live.id;
-    return format.session(live);
+    lastSession = firstKept;
+    return keptSessions.remove(firstKept);
   }
 
   private byte @Nullable [] nextLock() {
-    LockRecord live = state.locks.above(lastLock);
-    while (live != null && live.settledForView >= number) {
-      live = state.locks.above(live.name.value());
+    LockName firstKept = keptLocks.isEmpty() ? null : keptLocks.firstKey();
+    for (LockRecord live : state.locks.from(lastLock, false)) {
+      if (firstKept != null && live.name.compareTo(firstKept) >= 0) {
+        break;
+      }
+      lastLock = live.name.value();
+      if (live.settledForView < number) {
+        lockCount++;
+        return format.lock(live);
+      }
+      if (--skipsLeft == 0) {
+        return NO_FRAME_YET;
+      }
     }
-    Map.Entry<LockName, byte[]> kept = keptLocks.firstEntry();
-    if (live == null && kept == null) {
+    if (firstKept == null) {
       return null;
     }
     lockCount++;
-    if (kept != null && (live == null || kept.getKey().compareTo(live.name) < 0)) {
-      lastLock = kept.getKey().value();
-      keptLocks.pollFirstEntry();
-      return kept.getValue();
-    }
-    lastLock = live.name.value();
-    return format.lock(live);
+    lastLock = firstKept.value();
+    return keptLocks.remove(firstKept);
   }
 
   @Override

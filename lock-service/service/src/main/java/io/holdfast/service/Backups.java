@@ -136,7 +136,9 @@ final class Backups {
           sink.end();
           return false;
         }
-        sink.bytes(writer.piece(piece));
+        if (piece.length > 0) {
+          sink.bytes(writer.piece(piece));
+        }
       }
       return true;
     }

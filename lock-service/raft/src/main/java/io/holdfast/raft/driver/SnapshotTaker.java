@@ -79,7 +79,7 @@ final class SnapshotTaker {
         view.close();
         view = null;
         current.finish(null);
-      } else {
+      } else if (chunk.length > 0) {
         current.write(chunk);
       }
     }

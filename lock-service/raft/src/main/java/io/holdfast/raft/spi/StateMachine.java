@@ -28,7 +28,8 @@ public interface StateMachine<R> {
   interface SnapshotView extends AutoCloseable {
     /**
      * The next piece of the canonical snapshot, or null at its end. The concatenation of all pieces
-     * is the same for every sequence of {@code bytesMax}.
+     * is the same for every sequence of {@code bytesMax}. To bound the work of one call, a piece
+     * may be short or empty.
      *
      * @param bytesMax 1 KiB or more; a piece is never longer
      */
