@@ -30,8 +30,8 @@ func MaxAttempts(limit int) Option {
 // of this call has failed.
 func RetryDelay(delay time.Duration) Option { return func(t *terms) { t.retryDelay = delay } }
 
-// LateAfter makes the service report the job as late if it has not started this long after it was due.
-// The default is 5 minutes.
+// LateAfter makes the service report the job as late if it has not started, or is being retried, this
+// long after it was due. The default is 5 minutes.
 func LateAfter(grace time.Duration) Option {
 	return func(t *terms) { t.hasLateAfter, t.lateAfter = true, grace }
 }

@@ -149,16 +149,19 @@ groups:
           description: The last attempt failed, and nobody is retrying. See 'holdfast jobs --check'.
           runbook_url: docs/monitoring.md#holdfastjobfailing
 
+      # A late job is failing from the end of an attempt until its host asks again, which must not reset this alert.
       - alert: HoldfastJobLate
         expr: >-
-          max by (job, lock) (holdfast_peer_jobs_in_trouble{state="late"}
+          max by (job, lock) ((holdfast_peer_jobs_in_trouble{state="late"} > 0
+          or max_over_time(holdfast_peer_jobs_in_trouble{state="late"}[2m])
+          and ignoring (state) holdfast_peer_jobs_in_trouble{state="failing"} > 0)
           unless on (job, peer) (holdfast_peer_leader == 0 and on (job) holdfast_peer_leader == 1)) > 0
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: "Late in {{ $labels.job }}: {{ with $labels.lock }}{{ . }}{{ else }}{{ $value }} job(s){{ end }}"
-          description: The due time and the grace have passed, and no host has started the job. See 'holdfast jobs --check'.
+          description: The due time and the grace have passed, and the job has not started or is being retried. See 'holdfast jobs --check'.
           runbook_url: docs/monitoring.md#holdfastjoblate
 
       - alert: HoldfastJobOverrunning

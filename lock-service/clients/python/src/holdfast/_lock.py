@@ -234,7 +234,8 @@ class Lock(Acquirable[Lease]):
 
         With `stand_by`, the lock's `wait` also covers a service that is unavailable. After a
         failure, no host gets the period for `retry_delay` seconds. The service reports the job as
-        late if it has not started `late_after` seconds after it was due; by default, 300.
+        late if it has not started, or is being retried, `late_after` seconds after it was due; by
+        default, 300.
         """
         return PeriodLock(
             self,

@@ -92,7 +92,7 @@ final class PeriodOptions {
       names = "--late-after",
       paramLabel = "DURATION",
       description =
-          "Report the job as late if it has not started this long after it was due (default: 5m).")
+          "Report the job as late if it has not started, or is being retried, this long after it was due (default: 5m).")
   private @Nullable Duration lateAfter;
 
   @Option(

@@ -100,9 +100,9 @@ public final class PeriodLock {
   }
 
   /**
-   * The same lock with another grace period: the job is reported as late if it has not started when
-   * this time has passed since its period began. It affects only monitoring, and is ignored below
-   * feature level 9.
+   * The same lock with another grace period: the job is reported as late if it has not started, or
+   * is being retried, when this time has passed since its period began. It affects only monitoring,
+   * and is ignored below feature level 9.
    *
    * @param grace from 1 ms to 366 days; 5 minutes by default
    */

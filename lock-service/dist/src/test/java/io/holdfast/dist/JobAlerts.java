@@ -48,9 +48,12 @@ final class JobAlerts {
     alerts.fires("JobOverdue");
     alerts.fires("JobOverrunning", "lock='slow'");
 
+    Lease retry = start("failing", 0);
+    alerts.fires("JobLate", "lock='failing'");
+
     slow.succeed();
     start("slow", 0).succeed();
-    start("failing", 0).succeed();
+    retry.succeed();
     start("skipped", 0).succeed();
     alerts.clears("JobFailing", "JobLate", "JobOverdue", "JobOverrunning");
 

@@ -25,15 +25,18 @@ public record JobHealth(LockName lock, JobState state, boolean hasMissed, long d
     boolean isRunning = job.running() != null;
     boolean isUndone = !isRunning && last.outcome() != RunOutcome.SUCCEEDED;
     boolean hasFailed = isUndone && job.attemptsOf(last.periodMillis()) > 0;
-    long due =
-        !timing.isDueKnown()
-            ? 0
-            : isUndone && !hasFailed ? last.periodMillis() : timing.nextMillis();
+    boolean isRetry = isRunning && last.attempt() > 1;
+    long oldestDue = isUndone || isRetry ? last.periodMillis() : timing.nextMillis();
+    long due = timing.isDueKnown() ? oldestDue : 0;
     // A record of feature level 8 has no timing, and gets none if its job never runs again. If it
     // is overdue, a run is late, but only a calendar (which has a zone) says that a period ended.
     boolean isOldAndOverdue = job.packed() == null && job.record().isOverdue(now);
     boolean hasCalendar = !last.zone().isEmpty();
-    boolean isLate = timing.isLate(due, now) || (isOldAndOverdue && !hasCalendar && !hasFailed);
+    // A failure shows that the period is due, even if the schedule does not say since when.
+    boolean isLate =
+        hasFailed || isRetry
+            ? hasPassed(oldestDue + timing.graceMillis(), now)
+            : !isRunning && (timing.isLate(due, now) || (isOldAndOverdue && !hasCalendar));
     boolean hasMissed =
         hasPassed(isUndone ? timing.nextMillis() : timing.followingEndMillis(), now)
             || (isOldAndOverdue && hasCalendar)
@@ -41,7 +44,7 @@ public record JobHealth(LockName lock, JobState state, boolean hasMissed, long d
     JobState state;
     if (hasFailed && !hasStandby(lock)) {
       state = JobState.FAILING;
-    } else if (!isRunning && isLate) {
+    } else if (isLate) {
       state = JobState.LATE;
     } else if (isRunning && hasPassed(timing.nextMillis(), now - allowedDelay(timing, last))) {
       state = JobState.OVERRUNNING;

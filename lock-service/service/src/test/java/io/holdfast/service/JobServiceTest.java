@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retry delays, repairs, filters and the states that depend on how a job names its periods. */
 class JobServiceTest {
@@ -54,6 +56,33 @@ class JobServiceTest {
     Event.Granted second = on.client.awaitEvent(Event.Granted.class);
     assertThat(second.attempt()).isEqualTo(new Attempt(MONDAY, 2, true));
     on.client.call(Reply.Started.class, new Request.Start(on.session, "job", second.token()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cron", "every", "period"})
+  void aFailedPeriodIsLateFromItsGraceUntilItSucceeds(String naming) {
+    PeriodRequest period =
+        switch (naming) {
+          case "cron" -> on.cron(NIGHTLY);
+          case "every" -> new PeriodRequest(MONDAY, new PeriodCalendar(HOUR, 0, ZONE), 0, 0);
+          default -> new PeriodRequest(MONDAY, null, 0, 0);
+        };
+    on.end(on.begin("job", period), 1);
+    Reply.Granted retry = on.begin("job", period.with(JobOptions.NONE.withRetryDelay(5_000)));
+    on.now += 5 * MINUTE - 1;
+    assertThat(on.status().state()).isEqualTo(JobState.RUNNING);
+    on.now++;
+    assertThat(on.status().state()).isEqualTo(JobState.LATE);
+
+    Request standby = on.acquire("job", period);
+    on.client.call(Reply.Queued.class, standby);
+    on.end(retry, 1);
+    assertThat(on.status().state()).isEqualTo(JobState.LATE);
+    assertThat(on.status().dueMillis()).isEqualTo(naming.equals("every") ? 0 : MONDAY);
+    on.client.awaitEvent(Event.Granted.class);
+    assertThat(on.status().state()).isEqualTo(JobState.LATE);
+    on.end(on.client.call(Reply.Granted.class, standby), 0);
+    assertThat(on.status().state()).isEqualTo(JobState.OK);
   }
 
   @Test

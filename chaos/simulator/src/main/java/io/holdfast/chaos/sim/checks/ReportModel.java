@@ -79,7 +79,7 @@ final class ReportModel {
     boolean runs = last == PeriodOutcome.RUNNING;
     if (last == PeriodOutcome.FAILED && !hasStandby) {
       return JobState.FAILING;
-    } else if (!runs && isLate()) {
+    } else if (isLate()) {
       return JobState.LATE;
     } else if (runs && calendar.next(lastGranted) + lateStartMillis <= nowMillis) {
       return JobState.OVERRUNNING;
@@ -91,7 +91,13 @@ final class ReportModel {
 
   private boolean isLate() {
     long graceMillis = job.graceMillis();
-    return calendar.isDueKnown()
+    Period last = Objects.requireNonNull(periods.get(lastGranted));
+    boolean runs = last.outcome() == PeriodOutcome.RUNNING;
+    if (last.outcome() == PeriodOutcome.FAILED || (runs && last.attempts() > 1)) {
+      return lastGranted + graceMillis <= nowMillis;
+    }
+    return !runs
+        && calendar.isDueKnown()
         && periods.tailMap(lastGranted).entrySet().stream()
             .anyMatch(
                 it -> it.getValue().attempts() == 0 && it.getKey() + graceMillis <= nowMillis);
