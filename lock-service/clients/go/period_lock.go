@@ -118,6 +118,9 @@ func (t *terms) checkPeriod() error {
 // A peer below this feature level refuses cron, and the fields that a job can do without.
 const jobOptionsLevel = 9
 
+// A peer below this feature level refuses confirmsEveryStart.
+const everyStartLevel = 10
+
 func (t *terms) addJobTo(request fields, level int) {
 	t.period.addTo(request)
 	if t.limitsAttempts {
@@ -125,6 +128,9 @@ func (t *terms) addJobTo(request fields, level int) {
 	}
 	if t.retryDelay > 0 {
 		request["retryDelayMillis"] = millis(t.retryDelay)
+	}
+	if level >= everyStartLevel {
+		request["confirmsEveryStart"] = true
 	}
 	if level >= jobOptionsLevel {
 		request["confirmsStart"] = true

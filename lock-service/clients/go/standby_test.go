@@ -56,6 +56,21 @@ func TestFailuresEndInOneRunOfTheSamePeriodAndOneWarning(t *testing.T) {
 	}
 }
 
+func TestAnImmediateGrantIsConfirmedFromLevelTen(t *testing.T) {
+	for _, level := range []int{8, 9, 10} {
+		request := fields{}
+		(&terms{period: BeginningAt(noon).ofCall()}).addJobTo(request, level)
+		equal(t, request["confirmsStart"] == true, level >= 9)
+		equal(t, request["confirmsEveryStart"] == true, level >= 10)
+	}
+	s := newScript(t)
+	done := s.runHourly(background, MaxAttempts(1))
+	s.expect("acquire").answer(fields{"token": 1, "period": noon, "attempt": 1, "unconfirmed": true})
+	s.expect("start").answer(fields{"result": "started"})
+	s.expectOutcome(RunSucceeded).answer(nil)
+	must(t, await(t, done))
+}
+
 func TestOnlyAStandbyWithTimeLeftOutlastsAnAbsentService(t *testing.T) {
 	s := newScriptWith(t, longTTL, 50*time.Millisecond)
 	s.fail(leaderless)

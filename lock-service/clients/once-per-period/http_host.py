@@ -46,7 +46,7 @@ def start(now: int, mode: str) -> str:
             session=session,
             requestId=1,
             waitMillis=WAIT_MILLIS,
-            confirmsStart=True,
+            confirmsEveryStart=True,
             at=datetime.fromtimestamp(now, timezone.utc).isoformat(),
             **({"cron": "0 * * * *"} if now % 2 else {"every": "1h"}),
         )

@@ -110,6 +110,20 @@ class StandbyTest(ScriptedTest):
         self.peer.refuse(self.peer.expect("release"), "not-holder")
         self.assertIn("too old for cron", str(standby.exception(TIMEOUT)))
 
+    def test_an_immediate_grant_is_confirmed_from_level_ten(self) -> None:
+        standby = self.stand_by(max_attempts=1)
+        self.assertNotIn("confirmsEveryStart", self.peer.expect("acquire"))
+        self.peer.level = 10
+        self.peer.disconnect()
+        acquire = self.peer.expect("acquire")
+        self.assertTrue(acquire["confirmsEveryStart"])
+        self.peer.answer(acquire, result="granted", lock="a", token=1, unconfirmed=True, **GRANT)
+        start = self.peer.expect("start")
+        self.assertEqual(self.runs, [])
+        self.peer.answer(start, result="started")
+        self.accept("succeeded")
+        self.assertTrue(standby.result(TIMEOUT))
+
     def test_a_standby_that_is_closed_during_its_start_gives_the_period_back(self) -> None:
         standby = self.stand_by()
         self.offer(self.peer.expect("acquire"), 1)

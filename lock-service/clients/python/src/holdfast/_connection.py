@@ -23,6 +23,7 @@ QUEUED_NANOS = 7_000_000_000
 """An overloaded peer admits or closes a connection after 8 s at the latest, and under TLS it can
 give no other sign. A peer that hangs does neither, and wrong settings fail at once."""
 JOB_OPTIONS_LEVEL = 9
+FIELD_LEVELS = {"confirmsStart": 9, "lateAfterMillis": 9, "confirmsEveryStart": 10}
 CREDENTIAL_ERRORS = ("unauthorized", "forbidden")
 
 PROBE = {"op": "keepAlive", "session": 2**53 - 1}
@@ -128,6 +129,11 @@ class Connection(asyncio.Protocol):
 
     def knows_job_options(self) -> bool:
         return bool(self.welcome.get("level", 0) >= JOB_OPTIONS_LEVEL)
+
+    def known_of(self, advisory: Message) -> Message:
+        """The fields that this peer does not refuse as unknown."""
+        level = self.welcome.get("level", 0)
+        return {name: value for name, value in advisory.items() if FIELD_LEVELS[name] <= level}
 
     def has_certificate_error(self) -> bool:
         """Whether either side has refused the certificate of the other."""

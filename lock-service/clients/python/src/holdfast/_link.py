@@ -68,7 +68,7 @@ class Call:
     first_sent: Moment = field(default_factory=Moment.now)
     """No attempt that can have taken effect was sent before this."""
     advisory: Message = field(default_factory=dict)
-    """Further fields, which a peer below feature level 9 would refuse."""
+    """Further fields, which an older peer would refuse."""
 
 
 class Link:
@@ -145,8 +145,7 @@ class Link:
         if not was_uncertain:
             call.first_sent = sent
         overdue = sent.monotonic + self.settings.timeout / 4 * backoff
-        advisory = call.advisory if connection.knows_job_options() else {}
-        answer = connection.send(call.build() | advisory)
+        answer = connection.send(call.build() | connection.known_of(call.advisory))
         try:
             await first(answer, ended, until=min(deadline, overdue))
         finally:

@@ -56,7 +56,7 @@ class PeriodLock:
             raise TypeError(f"stand_by must be a bool, not {stand_by!r}; the lock has the `wait`")
         self._stands_by = stand_by
         self._options: Message = {}
-        self._advisory: Message = {"confirmsStart": True}
+        self._advisory: Message = {"confirmsStart": True, "confirmsEveryStart": True}
         if max_attempts is not None:
             most = _arguments.PERMITS_MAX
             self._options["maxAttempts"] = _arguments.count("max_attempts", max_attempts, most)

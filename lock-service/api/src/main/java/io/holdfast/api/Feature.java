@@ -50,7 +50,9 @@ public enum Feature {
   /** A job's record has its schedule and its recent periods, and can be repaired or retired. */
   JOB_HISTORY(9),
   /** Remembered responses are evicted to make space, and never cause a refusal. */
-  RESPONSE_EVICTION(10);
+  RESPONSE_EVICTION(10),
+  /** An immediate grant of a period awaits confirmation too, if its request says so. */
+  EVERY_START_CONFIRMED(10);
 
   private final int level;
 

@@ -6,10 +6,16 @@ package io.holdfast.api;
  * @param retryDelayMillis how long the next attempt waits if this one fails; 0 for no delay
  * @param lateAfterMillis how long after its due time the job is late; 0 for the default
  * @param schedule for people, how the caller's own scheduler starts the job; may be empty
- * @param confirmsStart whether the client obeys {@link Attempt#unconfirmed}
+ * @param confirmsStart whether the client obeys {@link Attempt#unconfirmed} after a wait
+ * @param confirmsEveryStart whether it does so for an immediate grant too. It implies {@code
+ *     confirmsStart}, and needs feature level 10
  */
 public record JobOptions(
-    long retryDelayMillis, long lateAfterMillis, String schedule, boolean confirmsStart) {
+    long retryDelayMillis,
+    long lateAfterMillis,
+    String schedule,
+    boolean confirmsStart,
+    boolean confirmsEveryStart) {
   public static final JobOptions NONE = new JobOptions(0, 0, "", false);
 
   /** The longest grace: 366 days. */
@@ -28,21 +34,37 @@ public record JobOptions(
       throw new IllegalArgumentException("lateAfterMillis must be from 0 to 366 days");
     }
     Names.requireText("schedule", schedule, 0, SCHEDULE_BYTES_MAX);
+    confirmsStart |= confirmsEveryStart;
+  }
+
+  /** The options of feature level 9. */
+  public JobOptions(
+      long retryDelayMillis, long lateAfterMillis, String schedule, boolean confirmsStart) {
+    this(retryDelayMillis, lateAfterMillis, schedule, confirmsStart, false);
   }
 
   public JobOptions withRetryDelay(long millis) {
-    return new JobOptions(millis, lateAfterMillis, schedule, confirmsStart);
+    return new JobOptions(millis, lateAfterMillis, schedule, confirmsStart, confirmsEveryStart);
   }
 
   public JobOptions withLateAfter(long millis) {
-    return new JobOptions(retryDelayMillis, millis, schedule, confirmsStart);
+    return new JobOptions(retryDelayMillis, millis, schedule, confirmsStart, confirmsEveryStart);
   }
 
   public JobOptions withSchedule(String text) {
-    return new JobOptions(retryDelayMillis, lateAfterMillis, text, confirmsStart);
+    return new JobOptions(
+        retryDelayMillis, lateAfterMillis, text, confirmsStart, confirmsEveryStart);
   }
 
   public JobOptions confirmingStart() {
-    return new JobOptions(retryDelayMillis, lateAfterMillis, schedule, true);
+    return new JobOptions(retryDelayMillis, lateAfterMillis, schedule, true, confirmsEveryStart);
+  }
+
+  public JobOptions confirmingEveryStart() {
+    return new JobOptions(retryDelayMillis, lateAfterMillis, schedule, true, true);
+  }
+
+  JobOptions forLevelNine() {
+    return new JobOptions(retryDelayMillis, lateAfterMillis, schedule, confirmsStart);
   }
 }

@@ -69,7 +69,7 @@ public record PeriodRequest(
    */
   public PeriodRequest forLevel(int level) {
     if (Feature.JOB_HISTORY.isIn(level)) {
-      return this;
+      return Feature.EVERY_START_CONFIRMED.isIn(level) ? this : with(options.forLevelNine());
     }
     PeriodRequest named =
         cron == null ? this : new PeriodRequest(periodMillis(), null, endMillis(), maxAttempts);

@@ -33,6 +33,9 @@ final class PeriodRequestJson {
     if (options.confirmsStart()) {
       json.writeBooleanField("confirmsStart", true);
     }
+    if (options.confirmsEveryStart()) {
+      json.writeBooleanField("confirmsEveryStart", true);
+    }
   }
 
   /** Null if the acquire names no period. */
@@ -66,7 +69,8 @@ final class PeriodRequestJson {
         "retryDelayMillis",
         "lateAfterMillis",
         "schedule",
-        "confirmsStart");
+        "confirmsStart",
+        "confirmsEveryStart");
     return null;
   }
 
@@ -85,7 +89,8 @@ final class PeriodRequestJson {
             fields.optionalLong("retryDelayMillis", 0, Limits.KEEP_MILLIS_MAX, 0),
             fields.optionalLong("lateAfterMillis", 0, JobOptions.LATE_AFTER_MILLIS_MAX, 0),
             fields.optionalName("schedule", JobOptions.SCHEDULE_BYTES_MAX, ""),
-            fields.optionalBoolean("confirmsStart", false)));
+            fields.optionalBoolean("confirmsStart", false),
+            fields.optionalBoolean("confirmsEveryStart", false)));
   }
 
   private static void refuse(JsonFields fields, String why, String... names) {

@@ -127,7 +127,7 @@ final class Samples {
                   0,
                   2,
                   CronCalendar.parse("0 3 * * 1-5", Times.zone("Europe/Berlin")),
-                  new JobOptions(1_000, 2_000, "weekdays", true))),
+                  new JobOptions(1_000, 2_000, "weekdays", true, true))),
           new Request.Members(),
           new Request.AddMember("peer-4", "host-4:7800", "host-4:7070"),
           new Request.PromoteMember("4"),

@@ -43,10 +43,12 @@ public final class PeriodLock {
   /**
    * @param maxAttempts 0 for no limit
    */
-  private record Options(int maxAttempts, boolean standsBy, JobOptions job) {}
+  private record Options(int maxAttempts, boolean standsBy, JobOptions job) {
+    static final Options DEFAULT = new Options(0, false, JobOptions.NONE.confirmingEveryStart());
+  }
 
   PeriodLock(DistributedLock.Context context, String name, HoldTerms terms, JobPeriod period) {
-    this(context, name, terms, period, new Options(0, false, JobOptions.NONE.confirmingStart()));
+    this(context, name, terms, period, Options.DEFAULT);
   }
 
   private PeriodLock(

@@ -221,7 +221,13 @@ class RunStartTest {
     CompletableFuture<PeriodResult> unused = job.lateAfter(WAIT).acquireAsync(WAIT);
     assertThat(sent(Request.Acquire.class).period())
         .extracting(PeriodRequest::options)
-        .isEqualTo(new JobOptions(0, WAIT.toMillis(), "", true));
+        .isEqualTo(new JobOptions(0, WAIT.toMillis(), "", true, true));
+
+    script.level = 9;
+    script.reconnect();
+    assertThat(sent(Request.Acquire.class).period())
+        .extracting(PeriodRequest::options)
+        .isEqualTo(new JobOptions(0, WAIT.toMillis(), "", true, false));
 
     script.level = 8;
     script.reconnect();

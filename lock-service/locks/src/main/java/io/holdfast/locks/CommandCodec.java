@@ -42,6 +42,11 @@ public final class CommandCodec {
 
   /** The feature level that must be in force before the command may stand in the log. */
   public static int levelOf(Command command) {
+    if (command instanceof Command.Acquire confirming
+        && confirming.period() != null
+        && confirming.period().termsOrNone().confirmsEveryStart()) {
+      return Feature.EVERY_START_CONFIRMED.level();
+    }
     if ((command instanceof Command.Acquire job
             && job.period() != null
             && job.period().terms() != null)

@@ -68,8 +68,8 @@ record Job(
   /**
    * The record after this hold was granted for the period.
    *
-   * @param waited whether the grant comes from the queue, where its client may have died. An
-   *     immediate grant is as recent a sign of life as a confirmation would be
+   * @param waited whether the grant comes from the queue. A caller that confirms only such grants
+   *     starts its work at once after any other, so that one must count
    */
   static Job started(Hold hold, PeriodClaim claim, boolean waited, long wallMillis) {
     Job before = hold.lock.job;
@@ -101,7 +101,7 @@ record Job(
         record,
         claim.followingEndMillis(),
         new PackedHistory(history),
-        waited && terms.confirmsStart(),
+        waited ? terms.confirmsStart() : terms.confirmsEveryStart(),
         run.attempt() == claim.maxAttempts() ? 0 : terms.retryDelayMillis());
   }
 

@@ -25,15 +25,29 @@ public record PeriodClaim(
   static final int ZONE_BYTES_MAX = 64;
 
   /**
-   * What feature level 9 adds to a claim.
+   * What feature levels 9 and 10 add to a claim.
    *
-   * @param retryDelayMillis as in {@link io.holdfast.api.JobOptions}, like {@code confirmsStart}
+   * @param retryDelayMillis as in {@link io.holdfast.api.JobOptions}, like the two flags
    * @param reservePercent the share of the state that a new job must leave free of records. The
    *     leader writes its setting here, so that all peers refuse alike
    */
   public record Terms(
-      JobTiming timing, long retryDelayMillis, boolean confirmsStart, int reservePercent) {
+      JobTiming timing,
+      long retryDelayMillis,
+      boolean confirmsStart,
+      boolean confirmsEveryStart,
+      int reservePercent) {
     static final Terms NONE = new Terms(JobTiming.UNKNOWN, 0, false, 0);
+
+    public Terms {
+      confirmsStart |= confirmsEveryStart;
+    }
+
+    /** The terms of feature level 9. */
+    public Terms(
+        JobTiming timing, long retryDelayMillis, boolean confirmsStart, int reservePercent) {
+      this(timing, retryDelayMillis, confirmsStart, false, reservePercent);
+    }
   }
 
   public PeriodClaim {
@@ -81,6 +95,7 @@ public record PeriodClaim(
             JobTiming.of(request),
             options.retryDelayMillis(),
             options.confirmsStart(),
+            options.confirmsEveryStart(),
             reservePercent));
   }
 

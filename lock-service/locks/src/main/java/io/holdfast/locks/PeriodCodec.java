@@ -33,6 +33,9 @@ final class PeriodCodec {
   /** In the place of a flag: the fields of feature level 9 come first. */
   private static final int EXTENDED = 2;
 
+  /** In the place of the flag {@code confirmsStart}, from feature level 10 on. */
+  private static final int EVERY_START = 2;
+
   private PeriodCodec() {}
 
   static void claim(WireWriter out, @Nullable PeriodClaim claim) {
@@ -40,7 +43,7 @@ final class PeriodCodec {
     if (terms != null) {
       timing(out.u8(EXTENDED), terms.timing());
       out.number(terms.retryDelayMillis())
-          .flag(terms.confirmsStart())
+          .number(terms.confirmsEveryStart() ? EVERY_START : terms.confirmsStart() ? 1 : 0)
           .number(terms.reservePercent());
     } else {
       out.flag(claim != null);
@@ -52,14 +55,7 @@ final class PeriodCodec {
   }
 
   static @Nullable PeriodClaim claim(WireReader in) {
-    PeriodClaim.Terms terms =
-        isExtended(in)
-            ? new PeriodClaim.Terms(
-                timing(in),
-                retryDelay(in),
-                in.flag("confirmsStart"),
-                in.number("reservePercent", 100))
-            : null;
+    PeriodClaim.Terms terms = isExtended(in) ? terms(in) : null;
     return terms != null || in.flag("period")
         ? new PeriodClaim(
             in.number("period"),
@@ -68,6 +64,18 @@ final class PeriodCodec {
             ResultCodec.count(in),
             terms)
         : null;
+  }
+
+  private static PeriodClaim.Terms terms(WireReader in) {
+    JobTiming timing = timing(in);
+    long retryDelayMillis = retryDelay(in);
+    int confirms = in.number("confirmsStart", EVERY_START);
+    return new PeriodClaim.Terms(
+        timing,
+        retryDelayMillis,
+        confirms != 0,
+        confirms == EVERY_START,
+        in.number("reservePercent", 100));
   }
 
   private static boolean isExtended(WireReader in) {

@@ -110,7 +110,8 @@ class GeneratedPeriodsTest {
       long period = 1 + index / 300 + random.nextInt(2);
       JobTiming timing = JobTiming.UNKNOWN.endingAt(period + 1, period + 2);
       PeriodClaim.Terms terms =
-          new PeriodClaim.Terms(timing, 500L * random.nextInt(2), random.nextBoolean(), 0);
+          new PeriodClaim.Terms(
+              timing, 500L * random.nextInt(2), random.nextBoolean(), index % 3 == 0, 0);
       PeriodClaim claim =
           new PeriodClaim(
               period, period + 2, "UTC", random.nextInt(3), index < 5_000 ? null : terms);
@@ -218,7 +219,8 @@ class GeneratedPeriodsTest {
     assertThat(history.running).isZero();
     assertThat(history.mayGrant(acquire.period())).as("%s is granted", acquire).isTrue();
     history.running = acquire.period().periodMillis();
-    history.unconfirmed = waited && acquire.period().termsOrNone().confirmsStart();
+    PeriodClaim.Terms terms = acquire.period().termsOrNone();
+    history.unconfirmed = terms.confirmsEveryStart() || (waited && terms.confirmsStart());
     if (history.unconfirmed) {
       starts.add(new Command.Start(acquire.request().session(), grant.lock(), grant.token()));
     }

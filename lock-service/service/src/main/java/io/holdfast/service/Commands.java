@@ -165,7 +165,9 @@ final class Commands {
             ask.period() == null
                 ? null
                 : hasHistory
-                    ? PeriodClaim.of(ask.period(), context.settings().periods().reservePercent())
+                    ? PeriodClaim.of(
+                        ask.period().forLevel(context.machine().level()),
+                        context.settings().periods().reservePercent())
                     : PeriodClaim.of(ask.period()));
       }
       case ACQUIRE_ALL -> {

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retry delays, repairs, filters and the states that depend on how a job names its periods. */
@@ -83,6 +84,35 @@ class JobServiceTest {
     assertThat(on.status().state()).isEqualTo(JobState.LATE);
     on.end(on.client.call(Reply.Granted.class, standby), 0);
     assertThat(on.status().state()).isEqualTo(JobState.OK);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "EVERY_START_CONFIRMED, true,  false, false",
+    "EVERY_START_CONFIRMED, true,  true,  true",
+    "EVERY_START_CONFIRMED, false, false, true",
+    "CONFIRMED_STARTS,      true,  false, true"
+  })
+  void anImmediateGrantCountsUnlessItsCallerOwesAConfirmation(
+      Feature newest, boolean confirmsEveryStart, boolean confirms, boolean counts) {
+    JobCluster peers = new JobCluster(newest);
+    PeriodRequest atMostOnce =
+        new PeriodRequest(MONDAY, null, 0, 1)
+            .with(new JobOptions(0, 0, "", true, confirmsEveryStart));
+    Request acquire = peers.acquire("job", atMostOnce);
+    Reply.Granted grant = peers.client.call(Reply.Granted.class, acquire);
+    assertThat(grant.attempt())
+        .isEqualTo(new Attempt(MONDAY, 1, confirms || !counts))
+        .as("a retry through an older peer")
+        .isEqualTo(peers.client.call(Reply.Granted.class, acquire.withPeriodFor(9)).attempt());
+    if (confirms) {
+      peers.client.call(
+          Reply.Started.class, new Request.Start(peers.session, "job", grant.token()));
+    }
+    peers.client.call(Reply.class, new Request.ForceRelease("job", null));
+
+    assertThat(peers.client.call(Reply.class, peers.acquire("job", atMostOnce)))
+        .isInstanceOf(counts ? Reply.Skipped.class : Reply.Granted.class);
   }
 
   @Test

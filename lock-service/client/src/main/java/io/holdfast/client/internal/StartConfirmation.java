@@ -7,9 +7,9 @@ import io.holdfast.api.Request;
 import java.util.function.Consumer;
 
 /**
- * Confirms the start of a period that was granted from the queue. The service counts such an
- * attempt only from then on, so no work may begin before its answer. The request passes through the
- * log, and so also does what a {@link HoldCheck} would.
+ * Confirms the start of a period whose grant is unconfirmed. The service counts such an attempt
+ * only from then on, so no work may begin before its answer. The request passes through the log,
+ * and so also does what a {@link HoldCheck} would.
  */
 final class StartConfirmation implements Completion<Reply> {
   private final SessionCore session;

@@ -71,7 +71,8 @@ class OpenApiTest {
           "retryDelayMillis",
           "lateAfterMillis",
           "schedule",
-          "confirmsStart");
+          "confirmsStart",
+          "confirmsEveryStart");
 
   private GatewayHarness harness;
   private JsonNode document;

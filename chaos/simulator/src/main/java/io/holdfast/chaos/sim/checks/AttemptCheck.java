@@ -4,7 +4,6 @@ import io.holdfast.api.Grant;
 import io.holdfast.api.Request;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Ledger;
-import io.holdfast.chaos.sim.cluster.Ledger.Asked;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
 import io.holdfast.chaos.sim.plan.Fleet;
 import io.holdfast.client.JobRun;
@@ -31,7 +30,7 @@ public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
   private final Fleet fleet;
   private final List<Stake> holds = new ArrayList<>();
 
-  /** Immediate grants, those whose start a client has confirmed, and those with work. */
+  /** Grants whose start a client has confirmed, and those with work. */
   private final Set<Grant> mayHaveBegun = new HashSet<>();
 
   AttemptCheck(SimWorld world, Fleet fleet) {
@@ -46,9 +45,6 @@ public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
         .forEach(job -> requireOptions(job, Objects.requireNonNull(stake.asked.period())));
     if (stake.isHold()) {
       holds.add(stake);
-      if (Asked.by(entry.command()).filter(stake.asked::equals).isPresent()) {
-        mayHaveBegun.add(grantOf(stake));
-      }
     }
   }
 

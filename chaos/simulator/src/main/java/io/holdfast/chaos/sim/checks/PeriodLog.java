@@ -155,13 +155,14 @@ final class PeriodLog implements Ledger.Listener {
         .anyMatch(it -> claimOf(it.asked).periodMillis() > claimOf(stake.asked).periodMillis());
   }
 
-  /** Whether it is a grant from the queue, to a client that confirms such starts. */
+  /** Whether it is a grant of a kind that its client confirms. */
   private boolean owesConfirmation(Stake stake) {
     PeriodClaim.Terms terms = claimOf(stake.asked).terms();
     return stake.isHold()
         && terms != null
         && terms.confirmsStart()
-        && ended.stream().anyMatch(wait -> wait.asked.equals(stake.asked));
+        && (terms.confirmsEveryStart()
+            || ended.stream().anyMatch(wait -> wait.asked.equals(stake.asked)));
   }
 
   private void confirm(Command.Start start, Entry entry) {
