@@ -11,6 +11,16 @@ final class Activity {
   private final List<Runnable> waiting = new ArrayList<>();
   private int running;
   private boolean closing;
+  private volatile boolean cancelled;
+
+  /** A subscription of this call is being cancelled. */
+  void cancel() {
+    cancelled = true;
+  }
+
+  boolean wasCancelled() {
+    return cancelled;
+  }
 
   /** Returns false after the activity has been closed and has become idle. */
   synchronized boolean enter() {

@@ -35,7 +35,7 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
         ReactiveWork.class.getName(),
         task -> {
           List<Hold> holds = RUNNING.get();
-          return holds.isEmpty() ? task : () -> counted(holds, task);
+          return holds.isEmpty() ? task : () -> runScheduled(holds, task);
         });
   }
 
@@ -118,6 +118,24 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
         .onErrorMap(TimeoutException.class, late -> method.stillRunning());
   }
 
+  /**
+   * Reactor drops a disposed task, but only interrupts one whose thread has begun. If that happened
+   * before the task was counted, its holds may have ended, so it is dropped too. Tasks that clean
+   * up are not disposed, and run.
+   */
+  private static void runScheduled(List<Hold> holds, Runnable task) {
+    boolean inline = !RUNNING.get().isEmpty();
+    counted(
+        holds,
+        () -> {
+          if (inline
+              || !Thread.currentThread().isInterrupted()
+              || holds.stream().noneMatch(hold -> hold.activity().wasCancelled())) {
+            task.run();
+          }
+        });
+  }
+
   private static void counted(List<Hold> holds, Runnable code) {
     List<Activity> entered = new ArrayList<>(holds.size());
     for (Hold hold : holds) {
@@ -185,6 +203,7 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
   @Override
   public void cancel() {
     cancelled = true;
+    hold.activity().cancel();
     counted(all, Objects.requireNonNull(subscription)::cancel);
   }
 }
