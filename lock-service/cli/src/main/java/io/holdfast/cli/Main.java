@@ -81,6 +81,10 @@ public final class Main {
     Locale.setDefault(Locale.ROOT); // else some languages' digits, which scripts cannot read
     if (arguments.length > 0 && PEER_COMMANDS.contains(arguments[0])) {
       PeerJvm.configure();
+    } else {
+      // The default needs a helper program of the JDK, which refuses this JVM after an update of
+      // Java. A peer keeps it, because after a fork each page of its large heap faults once.
+      System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
     }
     if (arguments.length > 0 && STORAGE_COMMANDS.contains(arguments[0])) {
       Logging.configure(LogFormat.TEXT, LogLevel.INFO, arguments[0]);

@@ -1,5 +1,6 @@
 package io.holdfast.dist;
 
+import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -104,6 +106,45 @@ class InstallationIT {
       peer.destroyForcibly().waitFor();
     }
     assertThat(files(temporary)).isEmpty();
+  }
+
+  @Test
+  void aPeerFeedsTheWatchdogAndAJobStartsAfterAnUpdateOfJava() throws Exception {
+    // The first notification of the watchdog fails. Some links of a JDK lead nowhere.
+    String prepare =
+        """
+        mkdir java bin; cp -RL "$0/bin" "$0/lib" "$0/conf" "$0/release" java; : >notified
+        printf '%s\\n' '#!/bin/sh' 'echo "$1" >>notified' '[ $(wc -l <notified) != 2 ]' >bin/systemd-notify
+        chmod +x bin/systemd-notify
+        """;
+    run(
+        new ProcessBuilder("sh", "-c", prepare, System.getProperty("java.home"))
+            .directory(work.toFile()),
+        0);
+    Path notified = work.resolve("notified");
+    Path log = work.resolve("log");
+    ProcessBuilder builder = server("localhost", "");
+    builder.environment().put("JAVA_HOME", work.resolve("java").toString());
+    builder.environment().put("PATH", work.resolve("bin") + ":" + System.getenv("PATH"));
+    builder.environment().put("NOTIFY_SOCKET", work.resolve("notify").toString());
+    builder.environment().put("WATCHDOG_USEC", "600000");
+    Process peer = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      await("notifications after a failure").until(() -> Files.readAllLines(notified).size() > 3);
+      Path helper = work.resolve("java/lib/jspawnhelper");
+      Files.copy(Path.of("/usr/bin/false"), helper, StandardCopyOption.REPLACE_EXISTING);
+      Files.writeString(notified, ""); // One more fails, so both ways are tried.
+      await("notifications after the update").until(() -> Files.readAllLines(notified).size() > 5);
+      assertThat(log).content().contains("systemd-notify exited with 1");
+
+      String port = String.join(" ", builder.command()).replaceAll(".*:", "");
+      ProcessBuilder job =
+          holdfast("lock", "-e", "localhost:" + port, "job", "--", "echo", "it ran");
+      job.environment().put("JAVA_HOME", work.resolve("java").toString());
+      assertThat(run(job, 0)).contains("it ran");
+    } finally {
+      peer.destroyForcibly().waitFor();
+    }
   }
 
   @Test

@@ -21,13 +21,12 @@ final class Upkeep implements AutoCloseable {
 
   private final ScheduledExecutorService thread =
       Executors.newScheduledThreadPool(
-          2,
+          3,
           task -> {
             Thread upkeep = new Thread(task, "holdfast-upkeep");
             upkeep.setDaemon(true);
             return upkeep;
           });
-  private final Secrets secrets;
   private final Shortages shortages;
   private final Peer peer;
   private final JobCapacityWarning jobCapacity = new JobCapacityWarning();
@@ -36,10 +35,10 @@ final class Upkeep implements AutoCloseable {
   private long loggedLevel = -1;
 
   Upkeep(Secrets secrets, Shortages shortages, Peer peer) {
-    this.secrets = secrets;
     this.shortages = shortages;
     this.peer = peer;
-    repeat("check of resources and secrets", this::look, INTERVAL_MILLIS);
+    repeat("check of resources", this::look, INTERVAL_MILLIS);
+    repeat("check of secrets", secrets::reloadIfChanged, INTERVAL_MILLIS);
     repeat("fsync of the log's end", peer::syncLogEnd, 0);
   }
 
@@ -48,8 +47,8 @@ final class Upkeep implements AutoCloseable {
         () -> {
           try {
             task.run();
-          } catch (RuntimeException e) {
-            LOG.error("the periodic {} failed", what, e); // The next one may succeed.
+          } catch (RuntimeException | Error e) {
+            LOG.error("the periodic {} failed", what, e); // If thrown, it would end the task.
           }
         };
     var unused =
@@ -72,7 +71,6 @@ final class Upkeep implements AutoCloseable {
     logFeatureLevel();
     jobCapacity.at(peer.metrics().gauge(PeerGauge.JOBS_CAPACITY_PERCENT)).ifPresent(LOG::warn);
     peer.metrics().stall().flatMap(it -> stalls.about(it, System.nanoTime())).ifPresent(LOG::warn);
-    secrets.reloadIfChanged();
   }
 
   /** A peer that is not ready may still be replaying earlier levels. */

@@ -94,6 +94,16 @@ final class Scrubber implements AutoCloseable {
   }
 
   private void run() {
+    do {
+      try {
+        scrubUntilClosed();
+      } catch (RuntimeException | LinkageError e) {
+        LOG.error("the periodic check of the stored files failed; trying again", e);
+      }
+    } while (!closesWithin(timing.firstRecheckMillis()));
+  }
+
+  private void scrubUntilClosed() {
     while (health.awaitsHealing() && !closesWithin(timing.firstRecheckMillis())) {
       actions.reread().run();
     }

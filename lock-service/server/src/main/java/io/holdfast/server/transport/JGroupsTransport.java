@@ -250,7 +250,7 @@ public final class JGroupsTransport implements Transport {
           queue(current, ping);
         }
       }
-    } catch (Error error) {
+    } catch (RuntimeException | Error error) {
       refusals.error(error); // If it were thrown, the executor would silently cancel all checks.
     }
   }

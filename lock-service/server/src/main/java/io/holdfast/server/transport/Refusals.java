@@ -103,7 +103,7 @@ final class Refusals {
   }
 
   /** For an error on a thread of JGroups, which would drop it or log it as a broken connection. */
-  void error(Error error) {
+  void error(Throwable error) {
     long silent = errors.happened();
     if (silent >= 0) {
       log.error("unexpected error on a peer connection; {} more were not logged", silent, error);
