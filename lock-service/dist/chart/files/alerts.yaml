@@ -215,7 +215,7 @@ groups:
           severity: warning
           port: client
         annotations:
-          summary: The client-port certificate of {{ $labels.peer }} of {{ $labels.job }} expires in {{ $value | humanizeDuration }}
+          summary: A client-port certificate or CA of {{ $labels.peer }} of {{ $labels.job }} expires in {{ $value | humanizeDuration }}
           description: Clients cannot connect to the peer once it has expired.
           runbook_url: docs/monitoring.md#holdfastcertificateexpiring
 
@@ -225,6 +225,6 @@ groups:
           severity: warning
           port: peer
         annotations:
-          summary: The peer-port certificate of {{ $labels.peer }} of {{ $labels.job }} expires in {{ $value | humanizeDuration }}
+          summary: A peer-port certificate or CA of {{ $labels.peer }} of {{ $labels.job }} expires in {{ $value | humanizeDuration }}
           description: The other peers cannot reconnect to it once it has expired.
           runbook_url: docs/monitoring.md#holdfastcertificateexpiring

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -78,6 +80,23 @@ class ClusterFilesTest {
           (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem);
       assertThat(moved.getSubjectAlternativeNames()).contains(List.of(2, "moved.example"));
     }
+  }
+
+  @Test
+  void aLaterCertificateEndsWithItsCa() throws Exception {
+    assertThat(make("orders", "lock-1.example")).doesNotContain("days left");
+    String shorten =
+        "openssl x509 -in peers.pem -signkey peers.key -days 30 -out new && mv new peers.pem";
+    ProcessBuilder ageing =
+        new ProcessBuilder("sh", "-c", shorten)
+            .directory(folder.resolve("orders/authority").toFile());
+    assertThat(ageing.start().waitFor()).isZero();
+
+    assertThat(make("--add", "orders", "lock-2.example")).contains("peers.pem has", "days left");
+
+    Instant end = authority().getNotAfter().toInstant();
+    assertThat(certificateOf(2).getNotAfter().toInstant())
+        .isBetween(end.minus(Duration.ofDays(1)), end);
   }
 
   @Test

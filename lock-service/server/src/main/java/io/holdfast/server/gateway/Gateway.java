@@ -9,9 +9,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
-import java.security.cert.Certificate;
+import io.vertx.core.net.TrustOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,7 +85,7 @@ public final class Gateway implements AutoCloseable {
     try {
       if (options.isSsl()) {
         options.setSslEngineOptions(new HandshakeEngine(gateway.handshakes));
-        gateway.noteExpiry(gateway.requireMatchingKey(options.getKeyCertOptions()));
+        parts.metrics().setCertificateExpirySeconds(gateway.expiryOf(options.getSslOptions()));
       }
       for (int i = 0; i < settings.eventLoops(); i++) {
         GatewayLoop loop = new GatewayLoop(parts, options, metricsPage);
@@ -143,7 +143,7 @@ public final class Gateway implements AutoCloseable {
       return;
     }
     ServerSSLOptions secrets = ServerOptions.secrets(tls.get(), parts.settings().timeouts());
-    List<Certificate> chain = requireMatchingKey(secrets.getKeyCertOptions());
+    long expirySeconds = expiryOf(secrets);
     try {
       for (GatewayLoop loop : loops) {
         await(
@@ -154,16 +154,17 @@ public final class Gateway implements AutoCloseable {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new GatewayException("cannot load the files of tls.*: " + cause.getMessage(), cause);
     }
-    noteExpiry(chain);
+    parts.metrics().setCertificateExpirySeconds(expirySeconds);
   }
 
-  private void noteExpiry(List<Certificate> chain) {
-    parts.metrics().setCertificateExpirySeconds(CertificateExpiry.of(chain));
-  }
-
-  private List<Certificate> requireMatchingKey(KeyCertOptions pair) throws GatewayException {
+  private long expiryOf(ServerSSLOptions secrets) throws GatewayException {
     try {
-      return KeyPairCheck.require(pair.getKeyManagerFactory(vertx));
+      TrustOptions trust = secrets.getTrustOptions();
+      return CertificateExpiry.of(
+          KeyPairCheck.require(secrets.getKeyCertOptions().getKeyManagerFactory(vertx)),
+          trust == null
+              ? new TrustManager[0]
+              : trust.getTrustManagerFactory(vertx).getTrustManagers());
     } catch (Exception e) { // The interface of Vert.x declares it like this.
       throw new GatewayException("cannot load the files of tls.*: " + e.getMessage(), e);
     }

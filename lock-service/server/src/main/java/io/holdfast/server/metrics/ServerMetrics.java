@@ -61,9 +61,9 @@ public final class ServerMetrics implements AutoCloseable {
   static final String REPAIRS = "Times that damaged files were replaced from memory";
   static final String SCRUBS = "Completed rereads of the stored files";
   static final String CLIENT_CERTIFICATE =
-      "Unix time at which the certificate chain of the client port expires; 0 without TLS";
+      "Unix time at which a certificate or CA of the client port expires; 0 without TLS";
   static final String PEER_CERTIFICATE =
-      "Unix time at which the certificate chain of the peer port expires; 0 without TLS";
+      "Unix time at which a certificate or CA of the peer port expires; 0 without TLS";
   static final String BUILD_INFO =
       "Always 1; the labels give the Holdfast and Java versions and the commit of the build";
 

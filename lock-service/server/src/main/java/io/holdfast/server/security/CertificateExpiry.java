@@ -4,10 +4,14 @@ import java.security.KeyStore;
 import java.security.KeyStoreException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 
 /** Finds when a certificate chain stops being valid, in seconds since the Unix epoch. */
 public final class CertificateExpiry {
@@ -16,8 +20,8 @@ public final class CertificateExpiry {
 
   private CertificateExpiry() {}
 
-  /** The earliest expiry in the chains of the store's keys; {@link #NONE} if it has no key. */
-  public static long of(KeyStore store) throws KeyStoreException {
+  /** As {@link #of(Collection, TrustManager[])}, for the chains of the store's keys. */
+  public static long of(KeyStore store, TrustManager[] trusted) throws KeyStoreException {
     List<Certificate> certificates = new ArrayList<>();
     for (String alias : Collections.list(store.aliases())) {
       Certificate[] chain = store.getCertificateChain(alias);
@@ -25,7 +29,25 @@ public final class CertificateExpiry {
         Collections.addAll(certificates, chain);
       }
     }
-    return of(certificates);
+    return of(certificates, trusted);
+  }
+
+  /**
+   * The earliest expiry of a chain and of the trusted CAs. A CA that has expired is left out if
+   * another is valid, because it would hide every later expiry.
+   */
+  public static long of(Collection<Certificate> chain, TrustManager[] trusted) {
+    List<X509Certificate> authorities =
+        Stream.of(trusted)
+            .filter(X509TrustManager.class::isInstance)
+            .flatMap(each -> Stream.of(((X509TrustManager) each).getAcceptedIssuers()))
+            .toList();
+    Instant now = Instant.now();
+    List<X509Certificate> valid =
+        authorities.stream().filter(each -> each.getNotAfter().toInstant().isAfter(now)).toList();
+    List<Certificate> watched = new ArrayList<>(chain);
+    watched.addAll(valid.isEmpty() ? authorities : valid);
+    return of(watched);
   }
 
   /** The earliest expiry of these certificates. */

@@ -18,7 +18,6 @@ import java.security.UnrecoverableKeyException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ServerSocketFactory;
-import javax.net.SocketFactory;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -58,7 +57,7 @@ final class PeerCertificates {
     context = read(files);
   }
 
-  /** When this peer's certificate chain in use expires; see {@link CertificateExpiry}. */
+  /** When this peer's certificate chain or a trusted CA expires; see {@link CertificateExpiry}. */
   long expirySeconds() {
     return expirySeconds;
   }
@@ -73,7 +72,7 @@ final class PeerCertificates {
     trusted.init(store(files.trustStore(), password));
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys.getKeyManagers(), trusted.getTrustManagers(), null);
-    expirySeconds = CertificateExpiry.of(own);
+    expirySeconds = CertificateExpiry.of(own, trusted.getTrustManagers());
     return context;
   }
 
@@ -117,9 +116,8 @@ final class PeerCertificates {
    *
    * @throws SSLPeerUnverifiedException if the certificate is not that peer's
    */
-  void require(Socket socket, PeerId peer) throws SSLPeerUnverifiedException {
-    if (!files.subjects().isEmpty()
-        && !(socket instanceof SSLSocket secured && isCertified(secured, peer))) {
+  void require(SSLSocket socket, PeerId peer) throws SSLPeerUnverifiedException {
+    if (!files.subjects().isEmpty() && !isCertified(socket, peer)) {
       throw new SSLPeerUnverifiedException(
           "the certificate at the address of " + peer + " is not that of " + peer);
     }
@@ -139,42 +137,20 @@ final class PeerCertificates {
     incoming.remove(source);
   }
 
-  /** Makes sockets with the current certificates. */
+  /** Incoming sockets have the current certificates. Outgoing ones get them by {@link #secure}. */
   org.jgroups.util.SocketFactory sockets() {
-    return new org.jgroups.util.DefaultSocketFactory(new Outgoing(), new Listening());
+    return new org.jgroups.util.DefaultSocketFactory(context.getSocketFactory(), new Listening()) {
+      @Override
+      public Socket createSocket(String service) {
+        return new TurnTakingSocket();
+      }
+    };
   }
 
-  private final class Outgoing extends SocketFactory {
-    private SocketFactory current() {
-      return context.getSocketFactory();
-    }
-
-    @Override
-    public Socket createSocket() throws IOException {
-      return current().createSocket();
-    }
-
-    @Override
-    public Socket createSocket(String host, int port) throws IOException {
-      return current().createSocket(host, port);
-    }
-
-    @Override
-    public Socket createSocket(String host, int port, InetAddress local, int localPort)
-        throws IOException {
-      return current().createSocket(host, port, local, localPort);
-    }
-
-    @Override
-    public Socket createSocket(InetAddress host, int port) throws IOException {
-      return current().createSocket(host, port);
-    }
-
-    @Override
-    public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort)
-        throws IOException {
-      return current().createSocket(host, port, local, localPort);
-    }
+  /** Puts TLS over an outgoing connection. */
+  SSLSocket secure(Socket plain) throws IOException {
+    String host = ((InetSocketAddress) plain.getRemoteSocketAddress()).getHostString();
+    return (SSLSocket) context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
   }
 
   private final class Listening extends ServerSocketFactory {

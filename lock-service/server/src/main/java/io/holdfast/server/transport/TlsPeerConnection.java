@@ -1,14 +1,20 @@
 package io.holdfast.server.transport;
 
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import javax.net.ssl.SSLSocket;
 import org.jgroups.blocks.cs.TcpBaseServer;
 import org.jgroups.blocks.cs.TcpConnection;
 import org.jgroups.stack.IpAddress;
+import org.jgroups.util.Util;
+import org.jspecify.annotations.Nullable;
 
 /** A connection under TLS, with blocking writes: only the bundler thread of this peer waits. */
 final class TlsPeerConnection extends TcpConnection implements PeerConnection {
   private final PeerLink link;
   private final PeerCertificates certificates;
+  private volatile @Nullable SSLSocket secured;
   private volatile boolean shakingHands;
   private volatile boolean established;
   private volatile boolean disowned;
@@ -29,11 +35,30 @@ final class TlsPeerConnection extends TcpConnection implements PeerConnection {
   @Override
   public void open() throws Exception {
     shakingHands = true;
-    connect(peer_addr);
-    certificates.require(sock, link.peer());
+    sock.setSoLinger(true, 0); // Else a close under TLS waits for a blocked write.
+    connect(peer_addr, false);
+    SSLSocket tls = certificates.secure(sock);
+    secured = tls;
+    tls.startHandshake();
+    certificates.require(tls, link.peer());
+    TurnTakingSocket plain = (TurnTakingSocket) sock;
+    out = super.createDataOutputStream(plain.inTurn(tls.getOutputStream()));
+    in = createDataInputStream(plain.inTurn(tls.getInputStream()));
     shakingHands = false;
     established = true;
     start(); // reads, to notice when the other side closes
+  }
+
+  /** JGroups asks for this before the handshake, when nothing may be written. */
+  @Override
+  protected DataOutputStream createDataOutputStream(OutputStream plain) {
+    return new DataOutputStream(OutputStream.nullOutputStream());
+  }
+
+  @Override
+  protected void doClose() {
+    Util.close(secured);
+    super.doClose();
   }
 
   @Override

@@ -113,6 +113,28 @@ class OperatedSecurityTest {
   }
 
   @Test
+  void theExpiryOfTheClientsCaIsReportedUntilItIsReplaced() throws Exception {
+    Identity own = Identity.create(directory, "own");
+    Path authority = Identity.create(directory, "authority", 5).certificateFile();
+    settings.tls =
+        Optional.of(
+            new GatewaySettings.Tls(
+                own.certificateFile(),
+                own.keyFile(),
+                ClientCertificates.REQUIRED,
+                Optional.of(authority),
+                TlsProvider.JDK));
+    try (GatewayHarness harness = new GatewayHarness(settings.build())) {
+      X509Certificate ending = (X509Certificate) PemFile.read(authority).certificates().get(0);
+      long end = ending.getNotAfter().toInstant().getEpochSecond();
+      assertThat(harness.gateway.metrics().certificateExpirySeconds()).isEqualTo(end);
+      Files.copy(own.certificateFile(), authority, StandardCopyOption.REPLACE_EXISTING);
+      harness.gateway.reloadCertificates();
+      assertThat(harness.gateway.metrics().certificateExpirySeconds()).isGreaterThan(end);
+    }
+  }
+
+  @Test
   void anAdministratorEndsEverySessionOfAPrincipal() throws Exception {
     principals("worker", "ops");
     try (GatewayHarness harness = new GatewayHarness(settings.build())) {

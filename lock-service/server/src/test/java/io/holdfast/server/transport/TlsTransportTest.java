@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.holdfast.fixtures.Identity;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.MessageCodec;
@@ -74,6 +75,15 @@ class TlsTransportTest {
       assertThat(expiry).isBetween(Instant.now(), Instant.now().plus(Duration.ofDays(40_000)));
       assertThat(clear.transport.metrics().certificateExpirySeconds()).isZero();
     }
+  }
+
+  @Test
+  void theExpiryOfATrustedCaIsReportedIfItComesFirst() throws Exception {
+    Path trust = certificates.resolve("ending-trust.p12");
+    Identity.create(certificates, "ending", 5).writeTrustStore(trust);
+    PeerTls tls = new PeerTls(certificates.resolve("peer.p12"), trust, Identity.PASSWORD, Map.of());
+    assertThat(Instant.ofEpochSecond(new PeerCertificates(tls).expirySeconds()))
+        .isBetween(Instant.now().plus(Duration.ofDays(4)), Instant.now().plus(Duration.ofDays(6)));
   }
 
   @Test
