@@ -15,6 +15,9 @@ final class Account {
   /** {@link Weight} of its sessions, holds and waits, and of each lock concerned. */
   long bytes;
 
+  /** The part of {@link #bytes} that is in {@link ResponseMemory}. */
+  long finishedBytes;
+
   /** The locks that it holds or waits for; never iterated. */
   private final Map<LockRecord, Part> parts = new LinkedHashMap<>();
 
@@ -51,8 +54,8 @@ final class Account {
     return sessions == 0 && parts.isEmpty();
   }
 
-  Usage view() {
-    return new Usage(sessions, parts.size(), bytes);
+  Usage view(long countedBytes) {
+    return new Usage(sessions, parts.size(), countedBytes);
   }
 
   Usage.OfLock view(LockRecord lock) {

@@ -21,6 +21,20 @@ final class Answers {
   /** An answer and the fingerprint of the request it was given to. */
   record Answer(CommandResult result, int fingerprint) {}
 
+  /**
+   * What a session can give up next, the least harmful first. The retry of an evicted response is
+   * refused, whereas that of an evicted key runs again.
+   */
+  enum Spare {
+    OLD_RESPONSE,
+    OLD_KEY,
+    RECENT_RESPONSE,
+    NOTHING
+  }
+
+  /** This many of the newest responses to each form of id count as recent. */
+  static final int RECENT = 64;
+
   private static final long[] NO_SEQUENCES = {};
   private static final Answer[] NO_ANSWERS = {};
 
@@ -40,6 +54,40 @@ final class Answers {
   /** {@link Weight} of all answers. */
   long bytes() {
     return retained == null ? bytes : bytes + retained.bytes();
+  }
+
+  /** The same without the grants and keys that are never evicted. */
+  long spareBytes() {
+    return retained == null ? bytes : bytes + retained.spareBytes();
+  }
+
+  Spare spare() {
+    int longest = longestWindow();
+    if (longest > RECENT) {
+      return Spare.OLD_RESPONSE;
+    }
+    if (retained != null && retained.spareKeys() > 0) {
+      return Spare.OLD_KEY;
+    }
+    return longest > 1 ? Spare.RECENT_RESPONSE : Spare.NOTHING;
+  }
+
+  private int longestWindow() {
+    return Math.max(
+        Math.max(size, keys().size()), retained == null ? 0 : retained.generatedCount());
+  }
+
+  /** Evicts one of what {@link #spare} names, which must not be nothing. */
+  void evictSpare(Predicate<HoldRef> isHeld) {
+    if (spare() == Spare.OLD_KEY) {
+      retained().trimForgotten(retained().forgottenCount() - 1);
+    } else if (size == longestWindow()) {
+      evictSequence(isHeld);
+    } else if (keys().size() == longestWindow()) {
+      evictKey(keys(), isHeld);
+    } else {
+      retained().evictGenerated();
+    }
   }
 
   @Nullable Answer get(RequestId id) {
@@ -158,16 +206,16 @@ final class Answers {
     return retained;
   }
 
-  void writeRetained(WireWriter out) {
+  void writeRetained(WireWriter out, int level) {
     out.flag(retained != null && !retained.isEmpty());
     if (retained != null && !retained.isEmpty()) {
-      retained.write(out);
+      retained.write(out, level);
     }
   }
 
-  void readRetained(WireReader in) {
+  void readRetained(WireReader in, int level) {
     if (in.flag("retained")) {
-      retained().read(in);
+      retained().read(in, level);
     }
   }
 
@@ -198,8 +246,10 @@ final class Answers {
 
   /** Moves all entries to the front, into longer arrays unless half of the room is free. */
   private void makeRoom() {
-    int capacity =
-        size * 2 < sequences.length ? sequences.length : Math.max(2, sequences.length * 2);
+    resize(size * 2 < sequences.length ? sequences.length : Math.max(2, sequences.length * 2));
+  }
+
+  private void resize(int capacity) {
     long[] movedSequences = new long[capacity];
     Answer[] movedAnswers = new Answer[capacity];
     System.arraycopy(sequences, from, movedSequences, 0, size);
@@ -213,6 +263,9 @@ final class Answers {
     bytes -= weight(answers[from]);
     answers[from] = null;
     from = --size == 0 ? 0 : from + 1;
+    if (sequences.length > RECENT && size < sequences.length / 8) {
+      resize(sequences.length / 4);
+    }
   }
 
   private int find(long number) {

@@ -14,6 +14,7 @@ final class ForgottenKeys {
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
   private static final long[] NONE = {};
+  private static final int CAPACITY_MIN = 4;
 
   private long[] hashes = NONE;
   private long[] sorted = NONE;
@@ -39,12 +40,7 @@ final class ForgottenKeys {
   private void add(long hash) {
     trim(Limits.FORGOTTEN_KEYS_MAX - 1);
     if (size == hashes.length) {
-      long[] longer = new long[Math.max(4, 2 * size)];
-      System.arraycopy(hashes, oldest, longer, 0, size - oldest);
-      System.arraycopy(hashes, 0, longer, size - oldest, oldest);
-      hashes = longer;
-      sorted = Arrays.copyOf(sorted, longer.length);
-      oldest = 0;
+      resize();
     }
     int found = search(hash);
     int at = found >= 0 ? found : -found - 1;
@@ -61,6 +57,20 @@ final class ForgottenKeys {
       oldest = (oldest + 1) % hashes.length;
       size--;
     }
+    if (hashes.length > Math.max(CAPACITY_MIN, 2 * size)) {
+      resize();
+    }
+  }
+
+  /** Leaves a fifth of the arrays free. */
+  private void resize() {
+    long[] moved = new long[Math.max(CAPACITY_MIN, size + size / 4)];
+    int toEnd = Math.min(size, hashes.length - oldest);
+    System.arraycopy(hashes, oldest, moved, 0, toEnd);
+    System.arraycopy(hashes, 0, moved, toEnd, size - toEnd);
+    hashes = moved;
+    sorted = Arrays.copyOf(sorted, moved.length);
+    oldest = 0;
   }
 
   private long get(int at) {

@@ -22,6 +22,7 @@ final class Invariants {
   private int jobs;
   private long jobBytes;
   private long bytes;
+  private long finishedBytes;
   private final Map<Account, Usage> usages = new LinkedHashMap<>();
 
   Invariants(State state) {
@@ -56,7 +57,10 @@ final class Invariants {
         state.bytes);
     state.accounts.forEach(
         (client, account) ->
-            require(account.view().equals(usages.remove(account)), "the account of ", client));
+            require(
+                account.view(account.bytes).equals(usages.remove(account)),
+                "the account of ",
+                client));
     require(usages.isEmpty(), "clients without an account: ", usages.values());
   }
 
@@ -300,6 +304,8 @@ final class Invariants {
       sessions++;
       bytes += Weight.of(session) + session.answers.bytes();
       use(session.account, 1, 0, Weight.of(session) + session.answers.bytes());
+      finishedBytes += ResponseMemory.bytesOf(session);
+      require(session.rank.spare() == session.answers.spare(), "the rank of session ", session.id);
       heldBySessions += checkHolds(session);
       waits += session.waitCount();
       entriesOfSessions += checkWaits(session);
@@ -316,6 +322,7 @@ final class Invariants {
         heldBySessions + kept == holds,
         "sessions and locks disagree on the holds: ",
         heldBySessions);
+    require(finishedBytes == state.responses.bytes(), "responses are miscounted: ", finishedBytes);
     require(waits == state.waitCount, "waits are miscounted: ", waits);
     require(entriesOfSessions == entries, "queues and sessions differ: ", entriesOfSessions);
   }

@@ -37,7 +37,8 @@ final class JobCapacity {
   static Job fitted(State state, LockRecord lock, Job next) {
     long max = state.limits.get(Limit.STATE_BYTES);
     long allowed =
-        Weight.ofHistory(lock.job) + Math.max(0, max - max / PARTS_PER_STATE - state.bytes);
+        Weight.ofHistory(lock.job)
+            + Math.max(0, max - max / PARTS_PER_STATE - state.chargedBytes());
     PackedHistory history = next.packed();
     return history == null || Weight.ofHistory(next) <= allowed
         ? next

@@ -82,7 +82,9 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
 
   private CommandResult apply(EntryId id, Command command, long wallMillis) {
     step.begin(id.index(), wallMillis);
+    long bytesBefore = state.bytes;
     CommandResult result = run(id, command);
+    state.evictResponses(state.bytes - bytesBefore);
     state.finishStep();
     return result;
   }
@@ -421,7 +423,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   /** What the live sessions of a principal or an address have. */
   public Usage usage(String client) {
     Account account = state.accounts.get(client);
-    return account == null ? Usage.NOTHING : account.view();
+    return account == null ? Usage.NOTHING : account.view(state.chargedBytes(account));
   }
 
   /** What the live sessions of a principal or an address have of one lock. */

@@ -33,7 +33,12 @@ final class RetainedAnswers {
   private final Map<RequestId, Answer> generated = new LinkedHashMap<>();
 
   private final ForgottenKeys forgotten = new ForgottenKeys();
-  private long answerBytes;
+
+  /** Generated keys that a full state evicted early. They must not displace a client's own keys. */
+  private final ForgottenKeys forgottenGenerated = new ForgottenKeys();
+
+  private long grantBytes;
+  private long generatedBytes;
 
   /** Whether the key has the form that peers give to a request without an id. */
   static boolean isGenerated(RequestId id) {
@@ -47,7 +52,17 @@ final class RetainedAnswers {
   }
 
   long bytes() {
-    return answerBytes + Weight.ofForgottenKeys(forgotten.size());
+    return grantBytes
+        + generatedBytes
+        + Weight.ofForgottenKeys(forgotten.size() + forgottenGenerated.size());
+  }
+
+  long spareBytes() {
+    return generatedBytes + Weight.ofForgottenKeys(spareKeys());
+  }
+
+  int spareKeys() {
+    return Math.max(0, forgotten.size() - FORGOTTEN_MIN);
   }
 
   @Nullable Answer get(RequestId id) {
@@ -56,7 +71,8 @@ final class RetainedAnswers {
   }
 
   boolean isForgotten(String key) {
-    return forgotten.contains(key);
+    return forgotten.contains(key)
+        || (forgottenGenerated.size() > 0 && forgottenGenerated.contains(key));
   }
 
   int forgottenCount() {
@@ -85,7 +101,7 @@ final class RetainedAnswers {
       }
     }
     grants.put(id, answer);
-    answerBytes += Weight.of(answer.result());
+    grantBytes += Weight.of(answer.result());
     return true;
   }
 
@@ -103,7 +119,7 @@ final class RetainedAnswers {
     if (id != null && answer != null && holdsOf(answer).stream().noneMatch(isHeld)) {
       grants.remove(id);
       holdsOf(answer).forEach(requestOf::remove);
-      answerBytes -= Weight.of(answer.result());
+      grantBytes -= Weight.of(answer.result());
       forget(id);
     }
   }
@@ -119,7 +135,8 @@ final class RetainedAnswers {
   /** Only the peer that generated a key repeats it, and soon; so a plain window is enough. */
   void putGenerated(RequestId id, Answer answer, long max) {
     Answer before = generated.put(id, answer);
-    answerBytes += Weight.of(answer.result()) - (before == null ? 0 : Weight.of(before.result()));
+    generatedBytes +=
+        Weight.of(answer.result()) - (before == null ? 0 : Weight.of(before.result()));
     while (generated.size() > max) {
       dropGenerated();
     }
@@ -131,15 +148,22 @@ final class RetainedAnswers {
 
   void dropGenerated() {
     Map.Entry<RequestId, Answer> oldest = generated.entrySet().iterator().next();
-    answerBytes -= Weight.of(oldest.getValue().result());
+    generatedBytes -= Weight.of(oldest.getValue().result());
     generated.remove(oldest.getKey());
+  }
+
+  /** Drops the oldest answer to a generated key, but still refuses a retry of it. */
+  void evictGenerated() {
+    forgottenGenerated.trim(FORGOTTEN_MIN - 1);
+    forgottenGenerated.add(((RequestId.Key) generated.keySet().iterator().next()).key());
+    dropGenerated();
   }
 
   boolean isEmpty() {
     return grants.isEmpty() && generated.isEmpty() && forgotten.size() == 0;
   }
 
-  void write(WireWriter out) {
+  void write(WireWriter out, int level) {
     for (Map<RequestId, Answer> answers : List.of(grants, generated)) {
       out.number(answers.size());
       answers.forEach(
@@ -149,9 +173,12 @@ final class RetainedAnswers {
           });
     }
     forgotten.write(out);
+    if (Feature.RESPONSE_EVICTION.isIn(level)) {
+      forgottenGenerated.write(out);
+    }
   }
 
-  void read(WireReader in) {
+  void read(WireReader in, int level) {
     for (int left = in.number("grants", Integer.MAX_VALUE); left > 0; left--) {
       putGrant(newId(in), StateBuilder.answer(in));
     }
@@ -160,6 +187,9 @@ final class RetainedAnswers {
       putGenerated(newId(in), StateBuilder.answer(in), max);
     }
     forgotten.read(in);
+    if (Feature.RESPONSE_EVICTION.isIn(level)) {
+      forgottenGenerated.read(in);
+    }
   }
 
   private RequestId newId(WireReader in) {

@@ -35,6 +35,9 @@ final class SessionCommands {
       refusal = state.over(Limit.SESSIONS, state.sessions.size() + 1L);
     }
     if (refusal == null) {
+      refusal = state.refusalOfMoreMinimums();
+    }
+    if (refusal == null) {
       refusal = step.makeRoom(Weight.ofSession(open.metadata(), nonce));
     }
     if (refusal != null) {

@@ -45,6 +45,11 @@ final class SessionRecord {
 
   int settledForView;
 
+  /** As {@link ResponseMemory} has counted it. */
+  long finishedBytes;
+
+  ResponseMemory.Rank rank = ResponseMemory.Rank.NONE;
+
   SessionRecord(long id, long ttlMillis, NonceKey nonce, String metadata) {
     this.id = id;
     this.ttlMillis = ttlMillis;

@@ -108,7 +108,7 @@ final class SnapshotFormat {
       out.text(session.address());
     }
     if (Feature.RETENTION.isIn(level)) {
-      session.answers.writeRetained(out);
+      session.answers.writeRetained(out, level);
       session.lost.write(out);
     }
     return frame(SESSION, out);

@@ -26,6 +26,9 @@ final class State {
   /** At most this many idle locks are forgotten for one new lock, after the bound was lowered. */
   static final int FORGET_PER_LOCK_MAX = 16;
 
+  /** Evictions that a command makes beyond its own need, so that a lowered limit is reached. */
+  private static final int EXTRA_EVICTIONS = 4;
+
   private static final Comparator<LockRecord> BY_NAME = Comparator.comparing(lock -> lock.name);
 
   final SessionTable sessions = new SessionTable();
@@ -33,6 +36,7 @@ final class State {
   final JobTable jobs = new JobTable();
   final EndedSessions ended = new EndedSessions();
   final AdminAnswers adminAnswers = new AdminAnswers();
+  final ResponseMemory responses = new ResponseMemory();
   final RecordedTime time = new RecordedTime();
   final OpenViews views = new OpenViews();
 
@@ -128,17 +132,59 @@ final class State {
   }
 
   /**
-   * Remembers an answer. If the state is at its bound, older answers of the session make room, so
-   * that refused requests do not fill the heap either.
+   * Remembers an answer. Below {@link Feature#RESPONSE_EVICTION}, older answers of the same session
+   * make room if the state is at its bound.
    */
   void remember(SessionRecord session, RequestId request, Answer answer) {
     long before = session.answers.bytes();
     Predicate<HoldRef> isHeld = retains() ? heldBy(session) : null;
     session.answers.put(request, answer, limits, isHeld);
-    if (bytes + session.answers.bytes() - before > limits.get(Limit.STATE_BYTES)) {
+    if (!evictsResponses()
+        && bytes + session.answers.bytes() - before > limits.get(Limit.STATE_BYTES)) {
       session.answers.shrink(before, isHeld);
     }
-    weigh(session, session.answers.bytes() - before);
+    weighMemory(session, session.answers.bytes() - before);
+  }
+
+  boolean evictsResponses() {
+    return Feature.RESPONSE_EVICTION.isIn(level);
+  }
+
+  /** The bytes for which new work can be refused. */
+  long chargedBytes() {
+    return evictsResponses() ? bytes - responses.bytes() : bytes;
+  }
+
+  /** The same of one client. */
+  long chargedBytes(Account account) {
+    return evictsResponses() ? account.bytes - account.finishedBytes : account.bytes;
+  }
+
+  /** Brings the state back to its limit, with work in proportion to what a command has added. */
+  void evictResponses(long addedBytes) {
+    long max = limits.get(Limit.STATE_BYTES);
+    long left = EXTRA_EVICTIONS + Math.max(0, addedBytes) / Weight.ofForgottenKeys(1);
+    for (; bytes > max && left > 0 && evictsResponses(); left--) {
+      SessionRecord victim = responses.victim(max);
+      if (victim == null) {
+        return;
+      }
+      change(victim);
+      long before = victim.answers.bytes();
+      victim.answers.evictSpare(heldBy(victim));
+      weighMemory(victim, victim.answers.bytes() - before);
+    }
+  }
+
+  /**
+   * The last defence of the heap. Each session keeps a minimum that its retries depend on, and only
+   * these minimums can take the state to twice its limit.
+   */
+  CommandResult.@Nullable LimitExceeded refusalOfMoreMinimums() {
+    long max = limits.get(Limit.STATE_BYTES);
+    return evictsResponses() && bytes - responses.spareBytes() > 2 * max && chargedBytes() <= max
+        ? refusal(Limit.STATE_BYTES, bytes)
+        : null;
   }
 
   boolean retains() {
@@ -156,7 +202,7 @@ final class State {
   private void holdEnded(SessionRecord session, Hold hold) {
     long before = session.answers.bytes();
     session.answers.holdEnded(hold, heldBy(session));
-    weigh(session, session.answers.bytes() - before);
+    weighMemory(session, session.answers.bytes() - before);
   }
 
   /** Notes a hold that ended without a release by its holder, whose session lives on. */
@@ -165,7 +211,7 @@ final class State {
     if (retains() && !session.isKeeper()) {
       long before = Weight.of(session);
       session.lost = session.lost.with(new LostHold(hold.lock.name.value(), hold.token, reason));
-      weigh(session, Weight.of(session) - before);
+      weighMemory(session, Weight.of(session) - before);
     }
   }
 
@@ -173,13 +219,13 @@ final class State {
   void forgetLost(SessionRecord session, LockName lock, FencingToken token) {
     long before = Weight.of(session);
     session.lost = session.lost.without(lock, token);
-    weigh(session, Weight.of(session) - before);
+    weighMemory(session, Weight.of(session) - before);
   }
 
   void acknowledge(SessionRecord session, long mark) {
     long before = session.answers.bytes();
     session.answers.acknowledge(mark);
-    weigh(session, session.answers.bytes() - before);
+    weighMemory(session, session.answers.bytes() - before);
   }
 
   CommandResult.LimitExceeded refusal(Limit limit, long value) {
@@ -206,13 +252,14 @@ final class State {
       session.account = accounts.computeIfAbsent(client, Account::new);
       session.account.sessions++;
     }
-    weigh(session, Weight.of(session) + session.answers.bytes());
+    weighMemory(session, Weight.of(session) + session.answers.bytes());
   }
 
   void removeSession(SessionRecord session, SessionEnd reason) {
     change(session);
     sessions.remove(session.id);
     byNonce.remove(session.nonce);
+    responses.remove(session);
     weigh(session, -Weight.of(session) - session.answers.bytes());
     if (session.account != null) {
       session.account.sessions--;
@@ -255,6 +302,11 @@ final class State {
     if (session.account != null) {
       session.account.bytes += more;
     }
+  }
+
+  private void weighMemory(SessionRecord session, long more) {
+    weigh(session, more);
+    responses.update(session);
   }
 
   private void count(SessionRecord session, LockRecord lock, int holds, int places) {

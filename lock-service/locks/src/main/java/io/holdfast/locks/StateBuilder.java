@@ -166,7 +166,7 @@ final class StateBuilder {
     String address =
         !Feature.ADDRESSES.isIn(state.level) ? "" : in.text("address", Command.ADDRESS_BYTES_MAX);
     if (state.retains()) {
-      session.answers.readRetained(in);
+      session.answers.readRetained(in, state.level);
       session.lost = LostHolds.read(in);
     }
     state.addSession(session, Names.requireText("address", address, 0, addressMax));

@@ -2,7 +2,6 @@ package io.holdfast.locks;
 
 import io.holdfast.api.Holder;
 import io.holdfast.api.JobTiming;
-import io.holdfast.api.LostHold;
 import io.holdfast.api.Run;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +39,13 @@ final class Weight {
   }
 
   static long of(SessionRecord session) {
-    long bytes = ofSession(session.metadata, session.nonce);
-    for (LostHold lost : session.lost.holds()) {
-      bytes += TEXT + text(lost.lock());
+    return ofSession(session.metadata, session.nonce) + of(session.lost);
+  }
+
+  static long of(LostHolds lost) {
+    long bytes = 0;
+    for (int at = 0; at < lost.holds().size(); at++) {
+      bytes += TEXT + text(lost.holds().get(at).lock());
     }
     return bytes;
   }

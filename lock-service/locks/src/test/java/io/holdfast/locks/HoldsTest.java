@@ -235,6 +235,10 @@ class HoldsTest {
     assertThat(((CommandResult.LimitExceeded) result).field()).isEqualTo("stateBytes");
     assertThat(m.apply(new Command.OpenSession("n", 1, "x".repeat(1_000), "")))
         .isInstanceOf(CommandResult.LimitExceeded.class);
+    // These displace the grants from the window, and the session retains them with their holds.
+    for (int first = 0; first < 2 * locks; first++) {
+      acquire(y, "first/" + first, 0, null);
+    }
     long bytes = m.machine.counts().bytes();
     for (int more = 0; more < 2_000; more++) {
       acquire(y, "more/" + more, 0, null);

@@ -44,7 +44,7 @@ public final class Cluster {
   private static final long FEW_LOCKS = 10;
 
   /** The feature levels of the releases. */
-  private static final List<Integer> FORMER_LEVELS = List.of(0, 3, 5, 6, 7, 8);
+  private static final List<Integer> FORMER_LEVELS = List.of(0, 3, 5, 6, 7, 8, 9);
 
   private final SimWorld world;
   private final Plan plan;

@@ -1,0 +1,113 @@
+package io.holdfast.locks;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accounts for what sessions remember of finished requests, and chooses whose responses a full
+ * state evicts: <b>those of the client that has the most to spare</b>. So a client loses nothing
+ * while another one has more. The choice depends only on the content of a snapshot.
+ */
+final class ResponseMemory {
+  /** Sizes are ranked in these units, so that most requests leave the order as it is. */
+  private static final int UNIT_BYTES = 1_024;
+
+  /** Responses keep this part of the limit, even if locks and sessions fill all of it. */
+  private static final int RESERVE_PARTS = 16;
+
+  /** A session's place in the order of eviction. */
+  record Rank(Answers.Spare spare, long units) {
+    static final Rank NONE = new Rank(Answers.Spare.NOTHING, 0);
+  }
+
+  private static final Comparator<SessionRecord> SESSION_ORDER =
+      Comparator.comparing((SessionRecord it) -> it.rank.spare())
+          .thenComparingLong(it -> -it.rank.units())
+          .thenComparingLong(it -> it.id);
+
+  private static final class Client {
+    final String name;
+    final TreeSet<SessionRecord> sessions = new TreeSet<>(SESSION_ORDER);
+    long units;
+
+    Client(String name) {
+      this.name = name;
+    }
+  }
+
+  private final Map<String, Client> byName = new LinkedHashMap<>();
+  private final TreeSet<Client> largestFirst =
+      new TreeSet<>(
+          Comparator.comparingLong((Client it) -> -it.units).thenComparing(it -> it.name));
+  private long units;
+  private long bytes;
+
+  /** The part of a session's {@link Weight} that is due to finished work. */
+  static long bytesOf(SessionRecord session) {
+    return session.answers.bytes() + Weight.of(session.lost);
+  }
+
+  /** The sum of {@link #bytesOf} over all sessions. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** How much of that can be evicted, at most. */
+  long spareBytes() {
+    return units * UNIT_BYTES;
+  }
+
+  /** Call it after every change of a session's responses or lost holds. */
+  void update(SessionRecord session) {
+    count(session, bytesOf(session));
+    Answers.Spare spare = session.answers.spare();
+    long size = spare == Answers.Spare.NOTHING ? 0 : 1 + session.answers.spareBytes() / UNIT_BYTES;
+    if (spare != session.rank.spare() || size != session.rank.units()) {
+      rank(session, new Rank(spare, size));
+    }
+  }
+
+  void remove(SessionRecord session) {
+    count(session, 0);
+    if (session.rank.units() > 0) {
+      rank(session, Rank.NONE);
+    }
+  }
+
+  /** The session to evict from; null if no more than the reserve of this limit is left. */
+  @Nullable SessionRecord victim(long limitBytes) {
+    return spareBytes() > limitBytes / RESERVE_PARTS ? largestFirst.first().sessions.first() : null;
+  }
+
+  private void count(SessionRecord session, long finishedBytes) {
+    long more = finishedBytes - session.finishedBytes;
+    session.finishedBytes = finishedBytes;
+    bytes += more;
+    if (session.account != null) {
+      session.account.finishedBytes += more;
+    }
+  }
+
+  private void rank(SessionRecord session, Rank rank) {
+    String principal = session.nonce.principal();
+    Client client =
+        byName.computeIfAbsent(principal.isEmpty() ? session.address() : principal, Client::new);
+    largestFirst.remove(client);
+    client.sessions.remove(session);
+    long more = rank.units() - session.rank.units();
+    client.units += more;
+    units += more;
+    session.rank = rank;
+    if (rank.units() > 0) {
+      client.sessions.add(session);
+    }
+    if (client.units > 0) {
+      largestFirst.add(client);
+    } else {
+      byName.remove(client.name);
+    }
+  }
+}
