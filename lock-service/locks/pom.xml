@@ -66,6 +66,11 @@
           <artifactId>asm</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-fixtures</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -1,12 +1,15 @@
 package io.holdfast.locks;
 
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The holds of all locks in the order of their grants. */
 final class HoldsByAge {
+  static final Comparator<Hold> ORDER =
+      Comparator.comparingLong((Hold hold) -> hold.grantedAt)
+          .thenComparing(hold -> hold.lock.name)
+          .thenComparingLong(hold -> hold.token);
+
   private @Nullable Hold oldest;
   private @Nullable Hold newest;
 
@@ -40,18 +43,8 @@ final class HoldsByAge {
     hold.newer = null;
   }
 
-  /** Puts holds in order that were added in another, as a snapshot has them. */
-  void sort() {
-    List<Hold> all = new ArrayList<>();
-    for (Hold hold = oldest; hold != null; hold = hold.newer) {
-      all.add(hold);
-    }
-    all.sort(Comparator.comparingLong(hold -> hold.grantedAt));
-    oldest = null;
-    newest = null;
-    for (Hold hold : all) {
-      hold.newer = null;
-      add(hold);
-    }
+  void moveToEnd(Hold hold) {
+    remove(hold);
+    add(hold);
   }
 }

@@ -3,6 +3,8 @@ package io.holdfast.locks;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Run;
 import io.holdfast.api.RunOutcome;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -20,6 +22,16 @@ final class Invariants {
   private int entries;
   private int kept;
   private int jobs;
+  private int idleListed;
+  private int holdsByAge;
+  private int sessions;
+  private int heldBySessions;
+  private int waits;
+  private int entriesOfSessions;
+  private String previousName = "";
+  private @Nullable LockRecord previousIdle;
+  private @Nullable Hold previousHold;
+  private Iterator<Account> accounts = Collections.emptyIterator();
   private long jobBytes;
   private long bytes;
   private long finishedBytes;
@@ -33,34 +45,51 @@ final class Invariants {
    * @throws IllegalStateException that names the broken invariant
    */
   void check() {
-    String before = null;
-    for (LockRecord lock = state.locks.above("");
-        lock != null;
-        lock = state.locks.above(lock.name.value())) {
-      String name = lock.name.value();
-      require(before == null || before.compareTo(name) < 0, "names are out of order at ", name);
-      before = name;
-      checkLock(lock);
-    }
+    SlicedWork work = new SlicedWork();
+    addTo(work);
+    work.advance(Long.MAX_VALUE);
+  }
+
+  /** The same in slices, between which the state must not change. */
+  void addTo(SlicedWork work) {
+    work.follow(
+        () -> state.locks.above(""),
+        lock -> state.locks.above(lock.name.value()),
+        lock -> 1 + lock.holdCount + lock.waiterCount,
+        this::checkLock);
+    work.follow(state.locks::oldestIdle, lock -> lock.nextIdle, lock -> 1, this::checkIdle);
+    work.follow(state.holdsByAge::oldest, hold -> hold.newer, hold -> 1, this::checkAge);
+    work.follow(
+        () -> state.sessions.above(0),
+        session -> state.sessions.above(session.id),
+        session -> 1 + session.holdCount + session.waitCount(),
+        this::checkSession);
+    work.then(() -> accounts = state.accounts.values().iterator());
+    work.drain(() -> accounts.hasNext() ? accounts.next() : null, this::checkAccount);
+    work.then(this::checkSessionTotals);
+    work.then(this::checkTotals);
+  }
+
+  private void checkAccount(Account account) {
+    require(
+        account.view(account.bytes).equals(usages.remove(account)),
+        "the account of ",
+        account.client);
+  }
+
+  private void checkTotals() {
     require(locks == state.locks.size(), "the sorted names do not match the lock index: ", locks);
     require(holds == state.holdCount, "holds are miscounted: ", holds);
     require(jobs == state.jobs.size(), "jobs are miscounted: ", jobs);
     require(jobBytes == state.jobs.bytes(), "the bytes of jobs are miscounted: ", jobBytes);
-    checkIdleList();
-    checkHoldsByAge();
-    checkSessions();
+    require(idleListed == idle && idle == state.locks.idleCount(), "idle miscounted: ", idleListed);
+    require(holdsByAge == holds, "holds by age are miscounted: ", holdsByAge);
     require(
         state.tokenFloor >= state.raisedFloor, "the token floor is too low: ", state.tokenFloor);
     require(
         bytes == state.bytes,
         "the recorded state size differs from the sum of its parts: ",
         state.bytes);
-    state.accounts.forEach(
-        (client, account) ->
-            require(
-                account.view(account.bytes).equals(usages.remove(account)),
-                "the account of ",
-                client));
     require(usages.isEmpty(), "clients without an account: ", usages.values());
   }
 
@@ -103,6 +132,8 @@ final class Invariants {
   }
 
   private void checkLock(LockRecord lock) {
+    require(previousName.compareTo(lock.name.value()) < 0, "names are out of order at ", lock.name);
+    previousName = lock.name.value();
     locks++;
     bytes += Weight.of(lock);
     require(state.locks.get(lock.name) == lock, "the index is missing lock ", lock.name);
@@ -262,30 +293,21 @@ final class Invariants {
     entries += lock.waiterCount;
   }
 
-  private void checkHoldsByAge() {
-    int found = 0;
-    Hold previous = null;
-    for (Hold hold = state.holdsByAge.oldest(); hold != null; hold = hold.newer) {
-      require(
-          hold.older == previous && (previous == null || previous.grantedAt <= hold.grantedAt),
-          "holds out of order at lock ",
-          hold.lock.name);
-      previous = hold;
-      found++;
-    }
-    require(found == holds, "holds by age are miscounted: ", found);
+  private void checkAge(Hold hold) {
+    require(
+        hold.older == previousHold
+            && (previousHold == null || previousHold.grantedAt <= hold.grantedAt),
+        "holds out of order at lock ",
+        hold.lock.name);
+    previousHold = hold;
+    holdsByAge++;
   }
 
-  private void checkIdleList() {
-    int found = 0;
-    LockRecord previous = null;
-    for (LockRecord lock = state.locks.oldestIdle(); lock != null; lock = lock.nextIdle) {
-      require(lock.previousIdle == previous, "the idle list at lock ", lock.name);
-      require(previous == null || isBefore(previous, lock), "idle out of order: ", lock.name);
-      previous = lock;
-      found++;
-    }
-    require(found == idle && found == state.locks.idleCount(), "idle miscounted: ", found);
+  private void checkIdle(LockRecord lock) {
+    require(lock.previousIdle == previousIdle, "the idle list at lock ", lock.name);
+    require(previousIdle == null || isBefore(previousIdle, lock), "idle out of order: ", lock.name);
+    previousIdle = lock;
+    idleListed++;
   }
 
   private static boolean isBefore(LockRecord left, LockRecord right) {
@@ -293,29 +315,24 @@ final class Invariants {
         || (left.changedAt == right.changedAt && left.name.compareTo(right.name) < 0);
   }
 
-  private void checkSessions() {
-    int sessions = 0;
-    int heldBySessions = 0;
-    int waits = 0;
-    int entriesOfSessions = 0;
-    for (SessionRecord session = state.sessions.above(0);
-        session != null;
-        session = state.sessions.above(session.id)) {
-      sessions++;
-      bytes += Weight.of(session) + session.answers.bytes();
-      use(session.account, 1, 0, Weight.of(session) + session.answers.bytes());
-      finishedBytes += ResponseMemory.bytesOf(session);
-      require(session.rank.spare() == session.answers.spare(), "the rank of session ", session.id);
-      heldBySessions += checkHolds(session);
-      waits += session.waitCount();
-      entriesOfSessions += checkWaits(session);
-      require(state.byNonce.get(session.nonce) == session, "the nonce of session ", session.id);
-      require(
-          state.ended.get(session.id) == null,
-          "recorded as both ended and open: session ",
-          session.id);
-      require(state.ended.get(session.nonce) == null, "a nonce used twice: session ", session.id);
-    }
+  private void checkSession(SessionRecord session) {
+    sessions++;
+    bytes += Weight.of(session) + session.answers.bytes();
+    use(session.account, 1, 0, Weight.of(session) + session.answers.bytes());
+    finishedBytes += ResponseMemory.bytesOf(session);
+    require(session.rank.spare() == session.answers.spare(), "the rank of session ", session.id);
+    heldBySessions += checkHolds(session);
+    waits += session.waitCount();
+    entriesOfSessions += checkWaits(session);
+    require(state.byNonce.get(session.nonce) == session, "the nonce of session ", session.id);
+    require(
+        state.ended.get(session.id) == null,
+        "recorded as both ended and open: session ",
+        session.id);
+    require(state.ended.get(session.nonce) == null, "a nonce used twice: session ", session.id);
+  }
+
+  private void checkSessionTotals() {
     require(sessions == state.sessions.size(), "sessions are miscounted: ", sessions);
     require(sessions == state.byNonce.size(), "nonces are miscounted: ", sessions);
     require(

@@ -6,17 +6,18 @@ import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.spi.StateMachine;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HexFormat;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,6 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   /** Locks or sessions that one query lists at most. */
   public static final int QUERY_MAX = 10_000;
 
-  private static final int DIGEST_CHUNK_BYTES = 64 * 1024;
   private static final int PROBLEM_CHARACTERS_MAX = ResultCodec.PROBLEM_BYTES_MAX / 4;
 
   private final EventLog events = new EventLog();
@@ -288,9 +288,11 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     return Feature.OVERTAKING.isIn(state.level) ? CycleWait.millis(state, refused) : 0;
   }
 
-  /** The waits that can be overtaken at the feature level in force, in no order. */
-  Collection<Wait> multiLocks() {
-    return Feature.OVERTAKING.isIn(state.level) ? state.multiLocks : List.of();
+  /** The waits that can be overtaken at the feature level in force, by their places. */
+  NavigableMap<Long, Wait> multiLocks() {
+    return Feature.OVERTAKING.isIn(state.level)
+        ? state.multiLocks
+        : Collections.emptyNavigableMap();
   }
 
   @Nullable SessionRecord sessionRecord(long id) {
@@ -336,16 +338,28 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   /** The waits that end by themselves. */
   public Map<LockEvent.RequestRef, WaitView> boundedWaits() {
     Map<LockEvent.RequestRef, WaitView> found = new LinkedHashMap<>();
-    for (SessionRecord live = state.sessions.above(0);
-        live != null;
-        live = state.sessions.above(live.id)) {
-      for (Wait wait : live.waitsByPlace()) {
-        if (wait.waitMillis > 0) {
-          found.put(wait.ref(), wait.view());
-        }
-      }
-    }
+    scanTimers(hold -> {}, found::put).advance(Long.MAX_VALUE);
     return found;
+  }
+
+  /** Begins a scan of {@link #timedHolds} and {@link #boundedWaits}. */
+  public Scan scanTimers(
+      Consumer<TimedHold> holds, BiConsumer<LockEvent.RequestRef, WaitView> waits) {
+    SlicedWork work = new SlicedWork();
+    work.follow(
+        () -> state.timed.isEmpty() ? null : state.timed.first(),
+        hold -> state.timed.higher(hold),
+        hold -> 1,
+        hold -> holds.accept(hold.timed()));
+    work.follow(
+        () -> state.sessions.above(0),
+        session -> state.sessions.above(session.id),
+        session -> 1 + session.waitCount(),
+        session ->
+            session.waitsByPlace().stream()
+                .filter(wait -> wait.waitMillis > 0)
+                .forEach(wait -> waits.accept(wait.ref(), wait.view())));
+    return work;
   }
 
   /** {@link #worded(Command, Collection)} for a caller that has no proposal in flight. */
@@ -562,17 +576,12 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
    * entries.
    */
   public String stateDigest() {
-    try (SnapshotView view = beginSnapshot()) {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      byte @Nullable [] chunk = view.nextChunk(DIGEST_CHUNK_BYTES);
-      while (chunk != null) {
-        digest.update(chunk);
-        chunk = view.nextChunk(DIGEST_CHUNK_BYTES);
-      }
-      return HexFormat.of().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every Java platform has SHA-256", impossible);
+    StateHasher hasher = new StateHasher(this);
+    Optional<String> digest = hasher.advance();
+    while (digest.isEmpty()) {
+      digest = hasher.advance();
     }
+    return digest.get();
   }
 
   /**

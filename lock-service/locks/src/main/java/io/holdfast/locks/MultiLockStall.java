@@ -24,7 +24,7 @@ public record MultiLockStall(long session, LockName wanted, LockName held, long 
   public static Optional<MultiLockStall> oldestIn(LockStateMachine machine) {
     Search search = new Search();
     Set<LockRecord> searched = new LinkedHashSet<>();
-    for (Wait multi : machine.multiLocks()) {
+    for (Wait multi : machine.multiLocks().values()) {
       for (QueueEntry entry : multi.entries) {
         if (search.steps++ >= STEPS_MAX) {
           return search.oldest();

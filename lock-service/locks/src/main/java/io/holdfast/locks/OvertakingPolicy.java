@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
@@ -31,12 +32,21 @@ public final class OvertakingPolicy {
   /** A look at more holds and queue entries than this delays the next one. */
   private static final int CHEAP_STEPS = 2_000;
 
+  /** Multi-locks that one look follows. With more of them, a pass takes several looks. */
+  private static final int SLICE_WAITS_MAX = 1_000;
+
   private static final long REST_NANOS_PER_STEP = 2_000;
 
   private final LockStateMachine machine;
   private final long pauseMillis;
   private final ToLongFunction<RequestRef> untilTimeout;
-  private final Map<Wait, Turn> turns = new LinkedHashMap<>();
+
+  /** By the places of their multi-locks. */
+  private final TreeMap<Long, Turn> turns = new TreeMap<>();
+
+  /** The last place that the current pass has reached; 0 between passes. */
+  private long passedUpTo;
+
   private long lookedAtIndex = -1;
   private long lookedNanos;
   private long restNanos;
@@ -63,7 +73,8 @@ public final class OvertakingPolicy {
     if (turns.isEmpty()) {
       return machine.multiLocks().isEmpty() ? NEVER : 0;
     }
-    long due = Math.max(restNanos, lookedAtIndex == machine.lastIndex() ? untilChangeNanos : 0);
+    boolean isCurrent = passedUpTo == 0 && lookedAtIndex == machine.lastIndex();
+    long due = Math.max(restNanos, isCurrent ? untilChangeNanos : 0);
     return due == NEVER ? NEVER : Math.max(0, due - (nowNanos - lookedNanos));
   }
 
@@ -72,14 +83,18 @@ public final class OvertakingPolicy {
     if (untilDueNanos(nowNanos) > 0) {
       return List.of();
     }
-    lookedAtIndex = machine.lastIndex();
+    if (passedUpTo == 0 || turns.isEmpty()) {
+      passedUpTo = 0;
+      lookedAtIndex = machine.lastIndex();
+      untilChangeNanos = NEVER;
+    } else if (untilChangeNanos != NEVER) {
+      untilChangeNanos -= nowNanos - lookedNanos;
+    }
     lookedNanos = nowNanos;
-    untilChangeNanos = NEVER;
     Nesting nesting = new Nesting(machine);
     Set<Wait> candidates = new TreeSet<>(Comparator.comparingLong(wait -> wait.queuedAt));
-    turns.keySet().retainAll(machine.multiLocks());
-    for (Wait multi : machine.multiLocks()) {
-      turns.computeIfAbsent(multi, unknown -> new Turn()).follow(multi);
+    for (Wait multi : nextSlice()) {
+      turns.computeIfAbsent(multi.queuedAt, unknown -> new Turn()).follow(multi);
       nesting.steps += multi.entries.length;
       for (QueueEntry entry : multi.entries) {
         if (entry.next != null && entry.lock.fits(entry.next.mode)) {
@@ -102,6 +117,25 @@ public final class OvertakingPolicy {
     }
     restNanos = nesting.steps > CHEAP_STEPS ? nesting.steps * REST_NANOS_PER_STEP : 0;
     return chosen;
+  }
+
+  /** The next multi-locks of the pass. Drops the turns of those between them that have ended. */
+  private List<Wait> nextSlice() {
+    List<Wait> slice = new ArrayList<>();
+    for (int left = SLICE_WAITS_MAX; left > 0; left--) {
+      long known = Objects.requireNonNullElse(turns.higherKey(passedUpTo), NEVER);
+      Map.Entry<Long, Wait> waiting = machine.multiLocks().higherEntry(passedUpTo);
+      if (waiting != null && waiting.getKey() <= known) {
+        passedUpTo = waiting.getKey();
+        slice.add(waiting.getValue());
+      } else if (turns.remove(known) != null) {
+        passedUpTo = known;
+      } else {
+        passedUpTo = 0;
+        break;
+      }
+    }
+    return slice;
   }
 
   /** A command was not appended to the log. */
@@ -172,7 +206,7 @@ public final class OvertakingPolicy {
       for (QueueEntry it = lock.lastWaiter; it != null; it = it.previous) {
         long margin = Math.min(MARGIN_NANOS_MAX, Math.max(0, it.wait.waitMillis) * MILLI / 4);
         long untilUrgent = untilTimeout.applyAsLong(it.wait.ref()) - margin;
-        Turn turn = turns.get(it.wait);
+        Turn turn = turns.get(it.wait.queuedAt);
         if (turn == null) {
           firstImpassable = it.wait.queuedAt;
         } else {

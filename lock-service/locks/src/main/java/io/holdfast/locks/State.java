@@ -15,6 +15,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -51,18 +53,16 @@ final class State {
   /** The {@link Command.Activate feature level} in force. */
   int level;
 
-  /** Holds that end by themselves; never iterated where the order matters. */
-  final Set<Hold> timed = new LinkedHashSet<>();
+  /** Holds that end by themselves. */
+  final TreeSet<Hold> timed = new TreeSet<>(HoldsByAge.ORDER);
 
   final HoldsByAge holdsByAge = new HoldsByAge();
 
   /** Locks with a queue, by the time since when they have one. Other peers may differ. */
   final Set<LockRecord> awaited = new LinkedHashSet<>();
 
-  /**
-   * The waits that {@linkplain Wait#canBeOvertaken can be overtaken}. Other peers' order differs.
-   */
-  final Set<Wait> multiLocks = new LinkedHashSet<>();
+  /** The waits that {@linkplain Wait#canBeOvertaken can be overtaken}, by their places. */
+  final TreeMap<Long, Wait> multiLocks = new TreeMap<>();
 
   /** By client; never iterated. */
   final Map<String, Account> accounts = new LinkedHashMap<>();
@@ -349,7 +349,9 @@ final class State {
     holdsByAge.remove(hold);
     weigh(hold.session, -Weight.of(hold));
     count(hold.session, hold.lock, -1, 0);
-    timed.remove(hold);
+    if (hold.endsAfterMillis > 0) {
+      timed.remove(hold);
+    }
     holdEnded(hold.session, hold);
   }
 
@@ -389,7 +391,7 @@ final class State {
     }
     wait.requester.session().addWait(wait);
     if (wait.canBeOvertaken()) {
-      multiLocks.add(wait);
+      multiLocks.put(wait.queuedAt, wait);
     }
     waitCount++;
     weigh(wait.requester.session(), Weight.of(wait));
@@ -405,7 +407,7 @@ final class State {
     }
     wait.requester.session().removeWait(wait);
     if (wait.entries.length > 1) {
-      multiLocks.remove(wait);
+      multiLocks.remove(wait.queuedAt);
     }
     waitCount--;
     weigh(wait.requester.session(), -Weight.of(wait));

@@ -9,9 +9,10 @@ import io.holdfast.locks.Answers.Answer;
 import io.holdfast.locks.SessionRecord.NonceKey;
 import io.holdfast.raft.wire.WireException;
 import io.holdfast.raft.wire.WireReader;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 
 /**
  * Builds a state from the frames of a snapshot. It accepts no more than what {@link SnapshotFormat}
@@ -29,8 +30,14 @@ final class StateBuilder {
 
   private final boolean former;
   private final State state = new State();
-  private final List<ReadWait> waits = new ArrayList<>();
-  private final List<LockRecord> idle = new ArrayList<>();
+  private final Queue<ReadWait> waits =
+      new PriorityQueue<>(Comparator.comparingLong(ReadWait::queuedAt));
+  private final Queue<Hold> holdsByAge = new PriorityQueue<>(HoldsByAge.ORDER);
+  private final Queue<LockRecord> idle =
+      new PriorityQueue<>(
+          Comparator.comparingLong((LockRecord lock) -> lock.changedAt)
+              .thenComparing(lock -> lock.name));
+  private final SlicedWork completion = new SlicedWork();
   private int lastType;
   private long lastSession;
   private String lastLock = "";
@@ -40,6 +47,10 @@ final class StateBuilder {
    */
   StateBuilder(boolean former) {
     this.former = former;
+    completion.drain(waits::poll, this::link);
+    completion.drain(holdsByAge::poll, state.holdsByAge::moveToEnd);
+    completion.drain(idle::poll, this::linkIfEvictable);
+    new Invariants(state).addTo(completion);
   }
 
   void add(int type, WireReader in) {
@@ -72,18 +83,23 @@ final class StateBuilder {
    * @throws IllegalArgumentException if the frames contradict each other
    */
   State build() {
+    complete(Long.MAX_VALUE);
+    return state;
+  }
+
+  /** After the last frame, does a part of the work of {@link #build}. True if none is left. */
+  boolean complete(long stepsMax) {
     try {
-      linkWaits();
-      state.holdsByAge.sort();
-      idle.sort(
-          Comparator.comparingLong((LockRecord lock) -> lock.changedAt)
-              .thenComparing(lock -> lock.name));
-      idle.stream().filter(LockRecord::isEvictable).forEach(state.locks::linkIdle);
-      new Invariants(state).check();
+      return completion.advance(stepsMax);
     } catch (IllegalStateException broken) {
       throw new WireException("the snapshot is inconsistent: " + broken.getMessage(), broken);
     }
-    return state;
+  }
+
+  private void linkIfEvictable(LockRecord lock) {
+    if (lock.isEvictable()) {
+      state.locks.linkIdle(lock);
+    }
   }
 
   private void header(WireReader in) {
@@ -290,28 +306,26 @@ final class StateBuilder {
     hold.cached = Feature.CACHING.isIn(state.level) && in.flag("cached");
 
     state.link(hold);
+    holdsByAge.add(hold);
   }
 
-  private void linkWaits() {
-    waits.sort(Comparator.comparingLong(ReadWait::queuedAt));
-    for (ReadWait wait : waits) {
-      LockRecord[] locks = new LockRecord[wait.acquire().size()];
-      for (int at = 0; at < locks.length; at++) {
-        LockRecord lock = state.locks.get(wait.acquire().lock(at));
-        AcquireMode mode = wait.acquire().mode(at);
-        if (lock == null || !lock.acceptsLimitOf(mode)) {
-          throw new WireException(
-              "request " + wait.request() + " waits for a lock that does not exist");
-        }
-        locks[at] = lock;
+  private void link(ReadWait wait) {
+    LockRecord[] locks = new LockRecord[wait.acquire().size()];
+    for (int at = 0; at < locks.length; at++) {
+      LockRecord lock = state.locks.get(wait.acquire().lock(at));
+      AcquireMode mode = wait.acquire().mode(at);
+      if (lock == null || !lock.acceptsLimitOf(mode)) {
+        throw new WireException(
+            "request " + wait.request() + " waits for a lock that does not exist");
       }
-      SessionRecord session = wait.acquire().requester().session();
-      if (session.waitOf(wait.request()) != null) {
-        throw new WireException("request " + wait.request() + " waits twice");
-      }
-      Wait linked = new Wait(wait.acquire(), wait.request(), wait.queuedAt(), locks, wait.start());
-      linked.trying = wait.trying();
-      state.link(linked);
+      locks[at] = lock;
     }
+    SessionRecord session = wait.acquire().requester().session();
+    if (session.waitOf(wait.request()) != null) {
+      throw new WireException("request " + wait.request() + " waits twice");
+    }
+    Wait linked = new Wait(wait.acquire(), wait.request(), wait.queuedAt(), locks, wait.start());
+    linked.trying = wait.trying();
+    state.link(linked);
   }
 }

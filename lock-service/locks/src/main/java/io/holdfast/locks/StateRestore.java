@@ -19,6 +19,9 @@ final class StateRestore implements Restore {
   /** Bytes before a frame's fields at most: its type, and its length as a number. */
   private static final int PREFIX_BYTES_MAX = 1 + 5;
 
+  /** Records that one call of {@link #prepare} links or checks. */
+  private static final int SLICE_RECORDS_MAX = 2_000;
+
   private StateBuilder builder = new StateBuilder(true);
   private final Consumer<State> putInForce;
   private final CRC32C crc = new CRC32C();
@@ -51,6 +54,16 @@ final class StateRestore implements Restore {
     } catch (IllegalArgumentException | IllegalStateException damaged) {
       failure = new WireException("the snapshot is damaged: " + damaged.getMessage(), damaged);
       pending = new byte[0];
+    }
+  }
+
+  @Override
+  public boolean prepare() {
+    try {
+      return failure != null || !ended || builder.complete(SLICE_RECORDS_MAX);
+    } catch (IllegalArgumentException inconsistent) {
+      failure = inconsistent;
+      return true;
     }
   }
 

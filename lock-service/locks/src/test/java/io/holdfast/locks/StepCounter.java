@@ -1,42 +1,18 @@
 package io.holdfast.locks;
 
+import io.holdfast.fixtures.Steps;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.spi.StateMachine;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.List;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.Label;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
 
-/**
- * A state machine that counts its steps: every method entered and every jump back, in all classes
- * of its package. What a command costs is then a number, the same on every machine, and a loop that
- * the test does not expect is counted as well.
- */
-public final class StepCounter {
-  private static final String PACKAGE = "io.holdfast.locks.";
-
-  /** Steps since the last reset; the counted code adds to it. */
-  public static long steps;
-
+/** A state machine that counts its {@link Steps}. */
+final class StepCounter {
   /** Loaded once, so that the virtual machine compiles it once. */
-  private static final Class<?> COUNTED = load();
+  private static final Class<?> COUNTED =
+      Steps.counted(LockStateMachine.class, "io.holdfast.locks.");
 
   private final StateMachine<?> machine;
   private long index;
-
-  private static Class<?> load() {
-    try {
-      return new Counted().loadClass(PACKAGE + "LockStateMachine");
-    } catch (ClassNotFoundException e) {
-      throw new IllegalStateException(e);
-    }
-  }
 
   StepCounter() {
     try {
@@ -49,14 +25,14 @@ public final class StepCounter {
   /** Applies the command at the next index and says how many steps that took. */
   long apply(Command command) {
     byte[] bytes = CommandCodec.encode(command);
-    steps = 0;
+    Steps.count = 0;
     machine.apply(new EntryId(1, ++index), bytes);
-    return steps;
+    return Steps.count;
   }
 
   /** Lists locks and says how many steps that took. */
   long list(int max) {
-    steps = 0;
+    Steps.count = 0;
     try {
       machine
           .getClass()
@@ -65,7 +41,11 @@ public final class StepCounter {
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
-    return steps;
+    return Steps.count;
+  }
+
+  StateMachine<?> machine() {
+    return machine;
   }
 
   long index() {
@@ -78,85 +58,6 @@ public final class StepCounter {
       return ((List<?>) machine.getClass().getMethod("drainEvents").invoke(machine)).size();
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
-    }
-  }
-
-  /** Loads the classes of the package anew, with a counter in them. */
-  private static final class Counted extends ClassLoader {
-    Counted() {
-      super(StepCounter.class.getClassLoader());
-    }
-
-    @Override
-    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      if (!name.startsWith(PACKAGE) || name.equals(StepCounter.class.getName())) {
-        return super.loadClass(name, resolve);
-      }
-      Class<?> loaded = findLoadedClass(name);
-      return loaded != null ? loaded : define(name);
-    }
-
-    private Class<?> define(String name) throws ClassNotFoundException {
-      try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
-        if (in == null) {
-          throw new ClassNotFoundException(name);
-        }
-        ClassReader reader = new ClassReader(in);
-        ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
-        reader.accept(new CountingClass(writer), 0);
-        byte[] bytes = writer.toByteArray();
-        return defineClass(name, bytes, 0, bytes.length);
-      } catch (IOException e) {
-        throw new ClassNotFoundException(name, e);
-      }
-    }
-  }
-
-  private static final class CountingClass extends ClassVisitor {
-    CountingClass(ClassVisitor next) {
-      super(Opcodes.ASM9, next);
-    }
-
-    @Override
-    public MethodVisitor visitMethod(
-        int access, String name, String descriptor, String signature, String[] exceptions) {
-      return new CountingMethod(super.visitMethod(access, name, descriptor, signature, exceptions));
-    }
-  }
-
-  private static final class CountingMethod extends MethodVisitor {
-    private final List<Label> seen = new ArrayList<>();
-
-    CountingMethod(MethodVisitor next) {
-      super(Opcodes.ASM9, next);
-    }
-
-    @Override
-    public void visitCode() {
-      super.visitCode();
-      count();
-    }
-
-    @Override
-    public void visitLabel(Label label) {
-      seen.add(label);
-      super.visitLabel(label);
-    }
-
-    @Override
-    public void visitJumpInsn(int opcode, Label target) {
-      if (seen.contains(target)) {
-        count();
-      }
-      super.visitJumpInsn(opcode, target);
-    }
-
-    private void count() {
-      String owner = StepCounter.class.getName().replace('.', '/');
-      super.visitFieldInsn(Opcodes.GETSTATIC, owner, "steps", "J");
-      super.visitInsn(Opcodes.LCONST_1);
-      super.visitInsn(Opcodes.LADD);
-      super.visitFieldInsn(Opcodes.PUTSTATIC, owner, "steps", "J");
     }
   }
 }

@@ -19,6 +19,9 @@ final class Countdowns<K> {
   private final List<Timer<K>> starting = new ArrayList<>();
   private Map<K, Timer<K>> timers = new LinkedHashMap<>();
 
+  /** During a replacement, the earlier timers that have yet to be found in the state. */
+  private Map<K, Timer<K>> seen = new LinkedHashMap<>();
+
   /**
    * A timer as the replicated state has it.
    *
@@ -53,6 +56,9 @@ final class Countdowns<K> {
   }
 
   void stop(K key) {
+    if (!seen.isEmpty()) {
+      seen.remove(key);
+    }
     if (!timers.isEmpty() && timers.remove(key) != null) {
       deadlines.remove(key);
     }
@@ -68,18 +74,27 @@ final class Countdowns<K> {
     starting.clear();
   }
 
+  /** Begins to replace the timers by those of the state, each of which goes to {@link #adopt}. */
+  void beginReplacement() {
+    timers.putAll(seen); // Only if the previous replacement was interrupted.
+    seen = timers;
+    timers = new LinkedHashMap<>();
+    deadlines.clear();
+  }
+
+  void endReplacement() {
+    seen = new LinkedHashMap<>();
+  }
+
   /**
-   * Replaces the timers by those of the state. Each starts at the earliest time that is certain:
-   * when this peer saw it start, or what the log has recorded.
+   * Takes a timer of the state, unless it has started since the replacement began. It starts at the
+   * earliest time that is certain: when this peer saw it start, or what the log has recorded.
    *
    * @param recordedNanos when this peer had applied the latest record
    */
-  void replace(List<Stored<K>> stored, long recordedNanos) {
-    Map<K, Timer<K>> seen = timers;
-    timers = new LinkedHashMap<>();
-    deadlines.clear();
-    for (Stored<K> one : stored) {
-      Timer<K> timer = seen.get(one.key());
+  void adopt(Stored<K> one, long recordedNanos) {
+    if (!timers.containsKey(one.key())) {
+      Timer<K> timer = seen.remove(one.key());
       if (timer == null || timer.identity != one.identity()) {
         timer = new Timer<>(one.key(), one.identity(), one.millis(), context.nowNanos());
       }
@@ -128,7 +143,7 @@ final class Countdowns<K> {
 
   /** What is left of a timer; {@link Long#MAX_VALUE} if there is none. */
   long untilEndNanos(K key) {
-    Timer<K> timer = timers.get(key);
+    Timer<K> timer = timers.getOrDefault(key, seen.get(key));
     return timer == null
         ? Long.MAX_VALUE
         : TimeUnit.MILLISECONDS.toNanos(timer.millis) - (context.nowNanos() - timer.startNanos);
@@ -141,7 +156,7 @@ final class Countdowns<K> {
 
   /** How long the timer has yet to run; 0 if it is over, or unknown. */
   long leftMillis(K key) {
-    return timers.containsKey(key)
+    return timers.containsKey(key) || seen.containsKey(key)
         ? Math.max(0, TimeUnit.NANOSECONDS.toMillis(untilEndNanos(key)))
         : 0;
   }

@@ -34,7 +34,8 @@ import java.util.function.Consumer;
  * majority.
  */
 final class LeaderRequests {
-  private static final int SESSIONS_PAGE = 10_000;
+  private static final int SESSIONS_PAGE = 1_000;
+  private static final long ALL_WATCHED = Long.MAX_VALUE;
 
   private static final int KEEP_ALIVES_MAX = 1_024;
 
@@ -53,6 +54,9 @@ final class LeaderRequests {
   private final FirstRelease firstRelease;
   private final PeriodGate periods;
   private final AcquiresInFlight acquires = new AcquiresInFlight();
+
+  /** A new leader takes over a page of sessions per turn, and has reached this id. */
+  private long watchedUpTo = ALL_WATCHED;
 
   private record KeepAlive(Call call, Runnable then) {}
 
@@ -81,6 +85,9 @@ final class LeaderRequests {
    */
   void beginTurn(long nowNanos, boolean hearsAnew) {
     clock.beginTurn(nowNanos, hearsAnew);
+    if (watchedUpTo != ALL_WATCHED) {
+      watchPageAfter(watchedUpTo);
+    }
   }
 
   /**
@@ -90,20 +97,26 @@ final class LeaderRequests {
    */
   void lead(int levelOfAll) {
     rest();
-    LockStateMachine machine = context.machine();
-    List<SessionView> page = machine.sessions(0, SESSIONS_PAGE);
-    while (!page.isEmpty()) {
-      for (SessionView session : page) {
-        clock.watch(session.id(), session.ttlMillis());
-      }
-      page = machine.sessions(page.get(page.size() - 1).id(), SESSIONS_PAGE);
-    }
+    watchPageAfter(0);
     deadlines.lead();
     common.lead(levelOfAll);
   }
 
+  private void watchPageAfter(long session) {
+    List<SessionView> page = context.machine().sessions(session, SESSIONS_PAGE);
+    page.forEach(this::watchIfNew);
+    watchedUpTo = page.size() < SESSIONS_PAGE ? ALL_WATCHED : page.get(page.size() - 1).id();
+  }
+
+  private void watchIfNew(SessionView session) {
+    if (!clock.isWatched(session.id())) {
+      clock.watch(session.id(), session.ttlMillis());
+    }
+  }
+
   /** Stops leading and forgets its decisions. */
   void rest() {
+    watchedUpTo = ALL_WATCHED;
     deadlines.rest();
     lockTimes.rest();
     deferred.drainTo(acquire -> sink.notTaken(acquire.call(), ErrorCode.NO_LEADER));
@@ -141,7 +154,7 @@ final class LeaderRequests {
 
   long untilNextWakeNanos() {
     long untilGathered = Math.min(deferred.untilDueNanos(), keepAlives.untilDueNanos());
-    return Math.min(untilGathered, deadlines.untilNextWakeNanos());
+    return watchedUpTo != ALL_WATCHED ? 0 : Math.min(untilGathered, deadlines.untilNextWakeNanos());
   }
 
   /**
@@ -178,7 +191,9 @@ final class LeaderRequests {
 
   private void keepAlive(Call call) {
     long session = call.request().session();
-    if (context.machine().session(session).map(view -> isOwn(call, view)).orElse(false)) {
+    Optional<SessionView> known = context.machine().session(session);
+    known.ifPresent(this::watchIfNew);
+    if (known.map(view -> isOwn(call, view)).orElse(false)) {
       clock.touch(session);
     }
     confirmedSoon(

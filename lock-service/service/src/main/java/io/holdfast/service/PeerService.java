@@ -60,6 +60,7 @@ public final class PeerService implements EventLoop {
   private final Subscriptions subscriptions;
   private final Watches watches;
   private final Backups backups;
+  private final Digests digests;
   private final ClientAnswers answers;
   private final Connections connections = new Connections();
   private final Admission admission;
@@ -96,6 +97,7 @@ public final class PeerService implements EventLoop {
     this.answers = new ClientAnswers(context, subscriptions, queries, replies, connections);
     this.watches = new Watches(context, this::push);
     this.admission = new Admission(context, calls, subscriptions, forwarder);
+    this.digests = new Digests(context);
     this.backups = new Backups(context, (asker, request) -> accept(asker, "", 1, request));
   }
 
@@ -160,22 +162,13 @@ public final class PeerService implements EventLoop {
   }
 
   /**
-   * Makes the digest of the replicated state. Blocks the loop while it hashes the state. Any
-   * thread.
+   * Makes the digest of the replicated state, in slices between turns. Any thread.
    *
    * @param taker is given the digest, on the loop
    * @return false when the loop takes no more: the taker will not be called
    */
   public boolean stateDigest(Consumer<StateDigest> taker) {
-    return context
-        .node()
-        .execute(
-            () ->
-                taker.accept(
-                    new StateDigest(
-                        context.self().toString(),
-                        context.appliedIndex(),
-                        context.machine().stateDigest())));
+    return digests.request(taker);
   }
 
   /**
@@ -280,6 +273,7 @@ public final class PeerService implements EventLoop {
     long now = context.nowNanos();
     if (context.isNodeAsked()
         || backups.isBusy()
+        || digests.isBusy()
         || turns.isBehind()
         || connections.hasNotices()
         || timers.needsTurn()) {
@@ -374,6 +368,7 @@ public final class PeerService implements EventLoop {
     forwarder.endTurn();
     watches.endTurn();
     backups.endTurn();
+    digests.endTurn();
     Predicate<ClientChannel> leaving = admission.clientsToSendAway();
     if (leaving != null) {
       sendAway(leaving);

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A sign of life costs O(1): the queue is corrected only when the old deadline comes up.
  */
 final class SessionClock {
+  /** Deadlines of renewed sessions that one turn corrects; many can come up together. */
+  private static final int CORRECTIONS_PER_TURN_MAX = 1_000;
+
   private final long stepMaxNanos;
   private final Map<Long, Watched> sessions = new LinkedHashMap<>();
   private final DeadlineQueue<Long> queue = new DeadlineQueue<>();
@@ -36,6 +39,7 @@ final class SessionClock {
   private long judgedNanos;
   private long lastTurnNanos;
   private boolean started;
+  private int corrections;
   private long stalledNanos;
 
   /**
@@ -62,6 +66,7 @@ final class SessionClock {
       stalledNanos += Math.max(0, passed - stepMaxNanos);
     }
     started = true;
+    corrections = 0;
     lastTurnNanos = nowNanos;
     if (hearsAnew) {
       judgedNanos = attendedNanos;
@@ -139,7 +144,7 @@ final class SessionClock {
   /** Hands out sessions that were silent for their TTL; they are not live from here on. */
   List<Long> takeDue(int countMax) {
     List<Long> due = new ArrayList<>();
-    while (due.size() < countMax) {
+    while (due.size() < countMax && corrections < CORRECTIONS_PER_TURN_MAX) {
       Long session = queue.pollDue(judgedNanos);
       if (session == null) {
         break;
@@ -150,6 +155,7 @@ final class SessionClock {
       }
       if (watched.deadlineNanos - judgedNanos > 0) {
         queue.put(session, watched.deadlineNanos);
+        corrections++;
         continue;
       }
       watched.state = State.EXPIRING;

@@ -5,11 +5,11 @@ import io.holdfast.locks.Command;
 import io.holdfast.locks.HoldRef;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockEvent.RequestRef;
-import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.Scan;
 import io.holdfast.locks.SessionView;
 import io.holdfast.locks.TimedHold;
+import io.holdfast.locks.WaitView;
 import io.holdfast.service.Countdowns.Stored;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +27,14 @@ final class Timers {
   /** The time between two records, and the age of a timer at which they begin. */
   static final long RECORD_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final int SLICE_RECORDS_MAX = 1_000;
+
   private final PeerContext context;
   private final Countdowns<HoldRef> holds;
   private final Countdowns<HoldRef> kept;
   private final Countdowns<RequestRef> waits;
   private boolean outdated;
+  private @Nullable Scan reading;
 
   /** The latest record that this peer knows, and a time by which it had applied it. */
   private long recordedAt = -1;
@@ -100,7 +103,7 @@ final class Timers {
     return hold.millis() + grace;
   }
 
-  /** The next turn reads the timers from the state: events were missed, or this peer leads now. */
+  /** The next turns read the timers from the state: events were missed, or this peer leads now. */
   void reread() {
     outdated = true;
   }
@@ -127,32 +130,24 @@ final class Timers {
     waits.beginTurn();
     if (outdated) {
       outdated = false;
-      readState();
+      List.of(holds, kept, waits).forEach(Countdowns::beginReplacement);
+      reading = context.machine().scanTimers(this::adoptHold, this::adoptWait);
+    }
+    if (reading != null && reading.advance(SLICE_RECORDS_MAX)) {
+      reading = null;
+      List.of(holds, kept, waits).forEach(Countdowns::endReplacement);
     }
   }
 
-  private void readState() {
-    LockStateMachine machine = context.machine();
-    List<Stored<HoldRef>> storedHolds = new ArrayList<>();
-    List<Stored<HoldRef>> storedKept = new ArrayList<>();
-    for (TimedHold hold : machine.timedHolds()) {
-      (hold.kept() ? storedKept : storedHolds)
-          .add(new Stored<>(hold.hold(), 0, millisOf(hold), machine.recordedMillis(hold.hold())));
-    }
-    List<Stored<RequestRef>> storedWaits = new ArrayList<>();
-    machine
-        .boundedWaits()
-        .forEach(
-            (request, wait) ->
-                storedWaits.add(
-                    new Stored<>(
-                        request,
-                        wait.queuedAt(),
-                        wait.waitMillis(),
-                        machine.recordedMillis(request))));
-    holds.replace(storedHolds, recordedNanos);
-    kept.replace(storedKept, recordedNanos);
-    waits.replace(storedWaits, recordedNanos);
+  private void adoptHold(TimedHold hold) {
+    long recorded = context.machine().recordedMillis(hold.hold());
+    Stored<HoldRef> stored = new Stored<>(hold.hold(), 0, millisOf(hold), recorded);
+    (hold.kept() ? kept : holds).adopt(stored, recordedNanos);
+  }
+
+  private void adoptWait(RequestRef request, WaitView wait) {
+    long recorded = context.machine().recordedMillis(request);
+    waits.adopt(new Stored<>(request, wait.queuedAt(), wait.waitMillis(), recorded), recordedNanos);
   }
 
   /** The record that the leader must propose now; null if none is due. */
@@ -193,6 +188,7 @@ final class Timers {
    */
   boolean needsTurn() {
     return outdated
+        || reading != null
         || recordedAt != context.machine().timeRecordedAt()
         || holds.isStarting()
         || kept.isStarting()

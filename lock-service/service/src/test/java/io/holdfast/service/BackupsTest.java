@@ -25,7 +25,7 @@ class BackupsTest {
     private boolean cancelled;
     private @Nullable BackupHeader header;
     private Reply.@Nullable Failed failure;
-    private boolean ended;
+    boolean ended;
 
     @Override
     public boolean isReady() {

@@ -1,8 +1,10 @@
 package io.holdfast.service;
 
+import io.holdfast.fixtures.Steps;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.raft.Member;
+import io.holdfast.raft.driver.EventLoop;
 import io.holdfast.raft.driver.RaftNode;
 import io.holdfast.raft.driver.RaftNodeSettings;
 import io.holdfast.raft.sim.ModelDisk;
@@ -18,6 +20,9 @@ final class ServicePeer extends SimPeer {
   private @Nullable RaftNode<CommandResult> node;
   private @Nullable PeerService service;
   private @Nullable LockStateMachine machine;
+
+  /** Stays 0 unless the classes count their {@link Steps}. */
+  long longestTurnSteps;
 
   ServicePeer(
       ServiceWorld world,
@@ -48,7 +53,32 @@ final class ServicePeer extends SimPeer {
     node = joined;
     service = serving;
     machine = locks;
-    return new Program(joined, serving);
+    return new Program(joined, new CountedLoop(serving));
+  }
+
+  private final class CountedLoop implements EventLoop {
+    private final EventLoop loop;
+
+    CountedLoop(EventLoop loop) {
+      this.loop = loop;
+    }
+
+    @Override
+    public void turn(long nowNanos) {
+      long before = Steps.count;
+      loop.turn(nowNanos);
+      longestTurnSteps = Math.max(longestTurnSteps, Steps.count - before);
+    }
+
+    @Override
+    public long nextWakeNanos() {
+      return loop.nextWakeNanos();
+    }
+
+    @Override
+    public void onWork(Runnable wakeUp) {
+      loop.onWork(wakeUp);
+    }
   }
 
   /** What is sent is taken nearly at once, so that a test can count turns. */

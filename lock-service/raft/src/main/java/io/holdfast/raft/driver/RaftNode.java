@@ -147,6 +147,11 @@ public final class RaftNode<R> implements EventLoop {
         more = true;
       }
       parts.restorer().pump();
+      Optional<SnapshotDescriptor> prepared = parts.restorer().prepare();
+      if (prepared.isPresent()) {
+        restored(prepared.get());
+        more = true;
+      }
       parts.taker().pump();
       for (int pass = 1; more && pass < PASSES_MAX; pass++) {
         more = emit(parts);
@@ -182,7 +187,7 @@ public final class RaftNode<R> implements EventLoop {
 
   private long wakeTime(NodeParts<R> parts) {
     RaftCore core = parts.core();
-    if (core.applicableIndex() > core.appliedIndex()) {
+    if (core.applicableIndex() > core.appliedIndex() || parts.restorer().isPreparing()) {
       return nowNanos;
     }
     long wake = nowNanos + settings.timing().heartbeatNanos();

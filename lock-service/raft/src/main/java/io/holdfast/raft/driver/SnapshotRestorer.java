@@ -21,6 +21,7 @@ final class SnapshotRestorer {
   private @Nullable SnapshotDescriptor current;
   private StateMachine.@Nullable Restore restore;
   private long offset;
+  private boolean preparing;
 
   SnapshotRestorer(RaftCore core, LogStorage storage, StateMachine<?> machine, int chunkBytes) {
     this.core = core;
@@ -38,6 +39,7 @@ final class SnapshotRestorer {
     current = wanted.get();
     restore = machine.beginRestore();
     offset = 0;
+    preparing = false;
     storage.readSnapshot(current.id(), 0, chunkBytes);
   }
 
@@ -49,7 +51,11 @@ final class SnapshotRestorer {
   Optional<SnapshotDescriptor> read(SnapshotId id, long readOffset, byte @Nullable [] bytes) {
     SnapshotDescriptor wanted = current;
     StateMachine.Restore begun = restore;
-    if (wanted == null || begun == null || !wanted.id().equals(id) || readOffset != offset) {
+    if (wanted == null
+        || begun == null
+        || !wanted.id().equals(id)
+        || readOffset != offset
+        || preparing) {
       return Optional.empty();
     }
     if (bytes == null && !core.restorable().equals(Optional.of(wanted))) {
@@ -70,6 +76,23 @@ final class SnapshotRestorer {
       storage.readSnapshot(id, offset, chunkBytes);
       return Optional.empty();
     }
+    preparing = true;
+    return prepare();
+  }
+
+  /** Whether all bytes are read, and the state machine needs further turns. */
+  boolean isPreparing() {
+    return preparing;
+  }
+
+  /** Continues after the last bytes, and returns the snapshot once it is in force. */
+  Optional<SnapshotDescriptor> prepare() {
+    SnapshotDescriptor wanted = current;
+    StateMachine.Restore begun = restore;
+    if (!preparing || wanted == null || begun == null || !begun.prepare()) {
+      return Optional.empty();
+    }
+    preparing = false;
     begun.finish();
     current = null;
     restore = null;

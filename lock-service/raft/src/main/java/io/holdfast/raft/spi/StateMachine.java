@@ -45,6 +45,16 @@ public interface StateMachine<R> {
     void accept(byte[] chunk);
 
     /**
+     * After the last piece, does a bounded part of the work of {@link #finish}. Calling it is
+     * optional.
+     *
+     * @return whether no such work is left
+     */
+    default boolean prepare() {
+      return true;
+    }
+
+    /**
      * Puts the new state in force.
      *
      * @throws IllegalArgumentException if the pieces were not one whole snapshot; the old state

@@ -1,0 +1,40 @@
+package io.holdfast.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.fixtures.Steps;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The longest turn of the event loop takes no more steps in a state of ten times the size. */
+@Tag("slow")
+class TurnCostTest {
+  @Test
+  void noWalkOverTheStateLengthensATurn() throws ReflectiveOperationException {
+    compare(StateWalks.Sliced.class, 2_500);
+  }
+
+  /** Rankings, lists of jobs and the gauges stop at 20,000 records. */
+  @Test
+  @Tag("nightly")
+  void neitherDoTheWalksThatStopAtAFixedCount() throws ReflectiveOperationException {
+    compare(StateWalks.Capped.class, 20_000);
+  }
+
+  private static void compare(Class<?> measurement, int size) throws ReflectiveOperationException {
+    @SuppressWarnings("unchecked")
+    IntFunction<Map<String, Long>> walks =
+        (IntFunction<Map<String, Long>>)
+            Steps.counted(measurement, "io.holdfast.locks.", "io.holdfast.service.")
+                .getConstructor()
+                .newInstance();
+    Map<String, Long> small = walks.apply(size);
+    Map<String, Long> large = walks.apply(10 * size);
+    // The margin is for the depth of trees and heaps, and for walks that share a turn.
+    assertThat(small)
+        .isNotEmpty()
+        .allSatisfy((walk, steps) -> assertThat(large.get(walk)).as(walk).isLessThan(2 * steps));
+  }
+}
