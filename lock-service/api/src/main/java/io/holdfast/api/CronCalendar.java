@@ -2,6 +2,7 @@ package io.holdfast.api;
 
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +52,7 @@ public final class CronCalendar implements Schedule {
    *     invalid or never fires
    */
   public static CronCalendar parse(String expression, ZoneId zone) {
-    return new CronCalendar(singleSpaced(expression), zone);
+    return new CronCalendar(normalized(expression), zone);
   }
 
   /**
@@ -61,18 +62,31 @@ public final class CronCalendar implements Schedule {
    * @throws IllegalArgumentException as {@link #parse} does
    */
   public static boolean needsZone(String expression) {
-    return !CronTimes.parse(singleSpaced(expression)).matchesEveryHour();
+    return !CronTimes.parse(normalized(expression)).matchesEveryHour();
   }
 
-  private static String singleSpaced(String expression) {
+  /** Requests and records have only crontab's syntax, so that older peers can read them. */
+  private static String normalized(String expression) {
+    String[] fields = BLANKS.matcher(bounded(expression).strip()).replaceAll(" ").split(" ", -1);
+    CronField[] kinds = CronField.values();
+    if (fields.length == kinds.length) {
+      Arrays.setAll(fields, at -> kinds[at].inCrontabSyntax(fields[at]));
+    }
+    return bounded(String.join(" ", fields));
+  }
+
+  private static String bounded(String expression) {
     if (expression.length() > EXPRESSION_BYTES_MAX) {
       throw new IllegalArgumentException(
           "cron must have at most " + EXPRESSION_BYTES_MAX + " bytes; use ranges and steps");
     }
-    return BLANKS.matcher(expression.strip()).replaceAll(" ");
+    return expression;
   }
 
-  /** The expression as it was written, but with single spaces between its fields. */
+  /**
+   * The expression as it was written, but with single spaces between its fields, and with
+   * Kubernetes's {@code ?} and {@code 5/15} in the syntax of crontab(5).
+   */
   public String expression() {
     return expression;
   }

@@ -1,6 +1,8 @@
 package io.holdfast.api;
 
 import java.util.List;
+import java.util.Locale;
+import java.util.StringJoiner;
 
 /** The five fields of crontab(5). Each is read into a set that has one bit for each value. */
 enum CronField {
@@ -15,6 +17,7 @@ enum CronField {
   private static final List<String> WEEKDAYS =
       List.of("sun", "mon", "tue", "wed", "thu", "fri", "sat");
   private static final int DIGITS_MAX = 9;
+  private static final int SATURDAY = 6;
 
   private final String label;
   private final int min;
@@ -24,6 +27,26 @@ enum CronField {
     this.label = label;
     this.min = min;
     this.max = max;
+  }
+
+  /**
+   * Rewrites the two forms that Kubernetes has and crontab(5) lacks: {@code ?} is {@code *}, and a
+   * step after a single value runs to the end of the field. There, the week ends on Saturday.
+   */
+  String inCrontabSyntax(String list) {
+    StringJoiner items = new StringJoiner(",");
+    for (String item : list.split(",", -1)) {
+      String range = item.split("/", -1)[0];
+      String step = item.substring(range.length());
+      if (range.equals("?")) {
+        range = "*";
+      } else if (!step.isEmpty() && !range.equals("*") && !range.contains("-")) {
+        int first = value(item, range.toLowerCase(Locale.ROOT));
+        range = first + "-" + (this == WEEKDAY ? Math.max(first, SATURDAY) : max);
+      }
+      items.add(range + step);
+    }
+    return items.toString();
   }
 
   /** Reads a list in lower case. Sunday is bit 0, also if it is written as 7. */
@@ -47,9 +70,6 @@ enum CronField {
     }
     int dash = range.indexOf('-');
     int first = value(item, dash < 0 ? range : range.substring(0, dash));
-    if (dash < 0 && slash >= 0) {
-      throw refusal(item, "a step needs a range, as in " + first + "-" + max + "/" + step);
-    }
     int last = dash < 0 ? first : value(item, range.substring(dash + 1));
     if (last < first) {
       String fix = this == WEEKDAY && last == 0 ? "write Sunday as 7" : "write a list of two";

@@ -212,7 +212,7 @@ class CronCalendarTest {
           1, * * * *          | as its minute
           9999999999 * * * *  | as its minute
           */0 * * * *         | a step must be
-          5/10 * * * *        | 5-59/10
+          60/10 * * * *       | from 0 to 59
           0 22-2 * * *        | must ascend
           0 0 * * sat-sun     | write Sunday as 7
           """)
@@ -264,5 +264,19 @@ class CronCalendarTest {
 
   private static long millis(String time) {
     return OffsetDateTime.parse(time).toInstant().toEpochMilli();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          5/15 1/3 * * *       | 5-59/15 1-23/3 * * *
+          0 3 ? * MON          | 0 3 * * MON
+          ?/5 ? 1,10/7 FEB/3 ? | */5 * 1,10-31/7 2-12/3 *
+          0 3 * * mon/2        | 0 3 * * 1-6/2
+          """)
+  void theFormsOfKubernetesBecomeThoseOfCrontab(String written, String stored) {
+    assertThat(CronCalendar.parse(written, ZoneId.of("UTC")).expression()).isEqualTo(stored);
   }
 }
