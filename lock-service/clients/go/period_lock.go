@@ -1,6 +1,7 @@
 package holdfast
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -82,15 +83,30 @@ func (p PeriodLock) acquire(ctx context.Context, t *terms) (PeriodResult, error)
 	skipped := &skip{Reason: PeriodRunning, Period: p.period.beginning}
 	switch {
 	case err == nil:
+		p.warnOfMismatch(t, lease.Period())
 		return PeriodResult{Lock: p.name, Status: PeriodGranted, Period: lease.Period(), Lease: lease}, nil
 	case !errors.As(err, &skipped) && !isRefusedAsBusy(err):
 		return PeriodResult{Lock: p.name}, err
 	}
 	result := PeriodResult{Lock: p.name, Status: skipped.Reason, Period: skipped.Period, Run: skipped.Run}
+	p.warnOfMismatch(t, result.Period)
 	if result.Status == PeriodSuperseded {
 		p.client.link.log.warn("the job started very late, or a clock is wrong", "result", result.String())
 	}
 	return result, nil
+}
+
+const lateAfterDefault = 5 * time.Minute
+
+// warnOfMismatch logs a start that is further than the grace from the firing that the service has named.
+func (p PeriodLock) warnOfMismatch(t *terms, firing time.Time) {
+	start := t.period.at
+	if t.period.cron == "" || firing.IsZero() || start.Sub(firing).Abs() <= cmp.Or(t.lateAfter, lateAfterDefault) {
+		return
+	}
+	p.client.link.log.warn("the job was started far from its firing; the start is late, the scheduler has another "+
+		"schedule or zone, or the peers' time zone rules differ from this host's",
+		"lock", p.name, "cron", t.period.cron, "started", start.UTC(), "firing", firing)
 }
 
 func (t *terms) checkPeriod() error {

@@ -71,6 +71,26 @@ func TestAnImmediateGrantIsConfirmedFromLevelTen(t *testing.T) {
 	must(t, await(t, done))
 }
 
+func TestAStartBeyondTheGraceOfThePeersFiringIsAWarning(t *testing.T) {
+	check := func(late time.Duration, warnings int, options ...Option) {
+		s := newScript(t)
+		job := s.client.OncePer("a", Cron("* * * * *", "").At(noon.Add(late)))
+		run := func() error { _, err := job.Run(background, succeeds, options...); return err }
+		done := inBackground(func() error { return errors.Join(run(), run()) })
+		s.expect("acquire").answer(grantOfNoon())
+		s.expectOutcome(RunSucceeded).answer(nil)
+		s.expect("acquire").answer(fields{"result": "skipped", "reason": "done", "period": noon})
+		must(t, errors.Join(await(t, done), s.client.Close()))
+		for len(s.log) > 0 {
+			warnings -= strings.Count(<-s.log, "firing=2024-03-30T12:00:00")
+		}
+		equal(t, warnings, 0)
+	}
+	check(5*time.Minute, 0)
+	check(5*time.Minute+time.Second, 2)
+	check(time.Hour, 0, LateAfter(time.Hour))
+}
+
 func TestOnlyAStandbyWithTimeLeftOutlastsAnAbsentService(t *testing.T) {
 	s := newScriptWith(t, longTTL, 50*time.Millisecond)
 	s.fail(leaderless)

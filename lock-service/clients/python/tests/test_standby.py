@@ -8,11 +8,11 @@ from typing import Any
 from unittest import mock
 
 from scripted_peer import TIMEOUT, eventually
-from test_periods import GRANT, STANDBYS
+from test_periods import GRANT, NOON, STANDBYS
 from test_protocol import ScriptedTest
 
 import holdfast
-from holdfast import JobPeriod, Lease, PeriodLock, _standby
+from holdfast import JobPeriod, Lease, PeriodLock, _periods, _standby
 
 HOURLY = JobPeriod.cron("@hourly")
 
@@ -123,6 +123,23 @@ class StandbyTest(ScriptedTest):
         self.peer.answer(start, result="started")
         self.accept("succeeded")
         self.assertTrue(standby.result(TIMEOUT))
+
+    def test_a_start_beyond_the_grace_of_the_peers_firing_is_a_warning(self) -> None:
+        for token, (seconds, grace, warnings) in enumerate(
+            [(300, None, 0), (301, None, 2), (301, 400, 0), (-20, 10, 2)], 1
+        ):
+            period = JobPeriod.cron("* * * * *", at=NOON + timedelta(seconds=seconds))
+            job = self.client.lock("a").once_per(period, late_after=grace)
+            with mock.patch.object(_periods, "log") as log:
+                running = self.threads.submit(job.run, id)
+                self.peer.answer(self.offer(self.peer.expect("acquire"), token), result="started")
+                self.accept("succeeded")
+                self.assertTrue(running.result(TIMEOUT))
+                running = self.threads.submit(job.run, id)
+                done = GRANT | {"result": "skipped", "reason": "done"}
+                self.peer.answer(self.peer.expect("acquire"), **done)
+                self.assertFalse(running.result(TIMEOUT))
+            self.assertEqual(log.warning.call_count, warnings)
 
     def test_a_standby_that_is_closed_during_its_start_gives_the_period_back(self) -> None:
         standby = self.stand_by()

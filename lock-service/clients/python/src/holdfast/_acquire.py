@@ -11,7 +11,7 @@ from ._errors import AcquireTimeoutError, HoldfastError, deadlock
 from ._holds import Grant, Hold, Keep, Pending, grants_in
 from ._link import Call, Moment, Scope, SessionEndedError, failure
 from ._loop import first
-from ._periods import instant_in
+from ._periods import instant_in, warn_of_mismatch
 from ._session import Session
 from ._threads import Outcome, log
 
@@ -122,7 +122,9 @@ class Acquisition:
             if holds and session.lost_omitted != omitted:
                 session.audit()  # The comparison that followed those losses missed this grant.
             if reply and holds and reply.get("unconfirmed"):
-                return holds if await self._confirm_start(holds[0], deadline) else None
+                holds = holds if await self._confirm_start(holds[0], deadline) else None
+            if holds and holds[0].period:
+                warn_of_mismatch(self._terms.fields | self._terms.advisory, holds[0].period)
             return holds
         except SessionEndedError:
             return None

@@ -15,7 +15,7 @@ from ._cover import Cover
 from ._errors import AcquireTimeoutError
 from ._guard import Guard, current_lease
 from ._lease import Lease
-from ._periods import JobPeriod, PeriodResult, skipped
+from ._periods import JobPeriod, PeriodResult, skipped, warn_of_mismatch
 from ._shutdown import Cancellations
 from ._threads import log
 from ._turn import Turn, guard_of
@@ -227,6 +227,7 @@ def _skip(request: "Lock", refusal: AcquireTimeoutError | None, level: int) -> P
     unanswered = {"reason": "running", "period": fields.get("period")}
     skip = refusal.skip if isinstance(refusal, SkippedError) else unanswered
     result: PeriodResult[T] = skipped(fields["lock"], skip)
+    warn_of_mismatch(fields | request._terms.advisory, result.period)
     if result.status == "superseded":
         log.warning("%s; the job started very late, or a clock is wrong", result)
     else:

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Generic, Literal, TypeVar
 
 from . import _arguments
 from ._connection import Message
+from ._threads import log
 
 if TYPE_CHECKING:
     from ._lease import Lease
@@ -13,6 +14,7 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 TEXT_BYTES_MAX = 64
 CRON_BYTES_MAX = 256
+LATE_AFTER_MILLIS_DEFAULT = 300_000
 
 
 class JobPeriod:
@@ -175,6 +177,22 @@ def _run(run: Message) -> JobRun:
         started_at=instant_in(run, "startedAt"),
         ended_at=instant_in(run, "endedAt"),
     )
+
+
+def warn_of_mismatch(request: Message, period: datetime | None) -> None:
+    """Logs a start that is further than the grace from the firing that the service has named."""
+    start = instant_in(request, "at")
+    grace = timedelta(milliseconds=request.get("lateAfterMillis", LATE_AFTER_MILLIS_DEFAULT))
+    if "cron" in request and start and period and abs(start - period) > grace:
+        log.warning(
+            "%r was started at %s, which counts as the firing of %r at %s; the start is late, the"
+            " scheduler has another schedule or zone, or the peers' time zone rules differ from"
+            " this host's",
+            request["lock"],
+            start.isoformat(timespec="seconds"),
+            request["cron"],
+            period.isoformat(),
+        )
 
 
 def instant_in(message: Message, name: str) -> datetime | None:

@@ -35,8 +35,8 @@ import picocli.CommandLine.Spec;
           + " --retry-delay is given.",
       "",
       "If the period has succeeded, here or elsewhere, nothing is added to the command's output."
-          + " Otherwise one line gives the reason. Terminated processes are always named, and at a"
-          + " terminal, progress is reported as well.",
+          + " Otherwise one line gives the reason. Terminated processes are always named, as is a start"
+          + " that is further than --late-after from its --cron firing. At a terminal, progress is reported as well.",
       "",
       "On Linux, processes that the command leaves behind may finish under the lock for"
           + " --children-wait, or for at most --grace if it has failed. Then they are terminated,"

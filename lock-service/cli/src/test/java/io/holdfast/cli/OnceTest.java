@@ -123,7 +123,7 @@ class OnceTest {
     String sunday = " --at=2025-03-09 12:00:00 +0200";
     for (RunningCommand host :
         List.of(
-            job("once --wait=2min --cron=0 3 * * 1-5 --zone=utc" + sunday, script),
+            job("once --wait=2min --late-after=72h --cron=0 3 * * 1-5 --zone=utc" + sunday, script),
             job(
                 "once --wait=2min --every=1d --offset=03:00 --zone=UTC --at=2025-03-07T02:59:50Z",
                 script),
@@ -307,6 +307,23 @@ class OnceTest {
     output(job(ONCE, "true"), 0);
     assertThat(host(false, "once --period=2025-03-02T00:00:00Z", "true").waitFor()).isEqualTo(75);
     assertThat(mail()).hasLineCount(1);
+  }
+
+  @Test
+  void aStartOffItsScheduleIsOneLineWhetherItIsRetriedOrSkipped() throws Exception {
+    String options =
+        "once --cron=0 3 * * ? --zone=UTC --wait=2m --retry-delay=1ms --at=2025-03-03T";
+    for (String time : List.of("03:05:01Z", "15:00:00Z")) {
+      assertThat(host(false, options + time, NOTE + "; [ $HOLDFAST_ATTEMPT = 2 ]").waitFor())
+          .isZero();
+      assertThat(mail()).hasLineCount(1).contains(lock, time, "03:00:00Z", "zone rules");
+    }
+    assertThat(host(false, options + "03:05:00Z", NOTE).waitFor()).isZero();
+    assertThat(mail()).isEmpty();
+    assertThat(runs()).containsExactly("1", "2");
+    assertThat(cluster.plan().peer(1).logFile())
+        .content()
+        .containsPattern("zone rules: version 20\\d\\d[a-z]");
   }
 
   private String mail() throws Exception {

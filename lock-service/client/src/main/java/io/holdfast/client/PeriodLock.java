@@ -8,6 +8,7 @@ import io.holdfast.client.internal.Acquisition.Wish;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientLog;
 import io.holdfast.client.internal.HoldTerms;
+import io.holdfast.client.internal.ScheduleMismatch;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -103,8 +104,8 @@ public final class PeriodLock {
 
   /**
    * The same lock with another grace period: the job is reported as late if it has not started, or
-   * is being retried, when this time has passed since its period began. It affects only monitoring,
-   * and is ignored below feature level 9.
+   * is being retried, when this time has passed since its period began. With a cron expression, a
+   * later start logs a warning. The service ignores it below feature level 9.
    *
    * @param grace from 1 ms to 366 days; 5 minutes by default
    */
@@ -232,6 +233,12 @@ public final class PeriodLock {
     }
 
     PeriodResult result(Optional<Lease> lease) {
+      PeriodResult result = answer(lease);
+      ScheduleMismatch.warnOf(name, request, result.period());
+      return result;
+    }
+
+    private PeriodResult answer(Optional<Lease> lease) {
       if (lease.isPresent()) {
         CallFailure stopping = options.standsBy() ? context.calls().shutdown().reason() : null;
         if (stopping != null) {

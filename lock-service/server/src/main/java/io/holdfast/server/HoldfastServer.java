@@ -19,6 +19,7 @@ import io.holdfast.server.transport.LinkFilter;
 import io.holdfast.service.PeerState;
 import io.holdfast.service.Traces;
 import java.security.SecureRandom;
+import java.time.zone.ZoneRulesProvider;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -94,6 +95,7 @@ public final class HoldfastServer implements AutoCloseable {
   private static HoldfastServer start(Config config, LinkFilter filter, boolean ownsProcess)
       throws GatewayException, PrincipalsException {
     LOG.info("holdfast {} on Java {}, {}", Version.current(), Runtime.version(), Version.details());
+    LOG.info("time zone rules: version {}", ZoneRulesProvider.getVersions("UTC").lastKey());
     config.warnings().forEach(LOG::warn);
     OpenDoors.in(config).forEach(LOG::warn);
     Lz4Files.loadAndDelete();

@@ -14,8 +14,12 @@ public final class ClientLog {
    * loaded, must not stop the client.
    */
   public static void log(Level level, String message, @Nullable Throwable thrown) {
+    log(LOGGER, level, message, thrown);
+  }
+
+  static void log(System.Logger logger, Level level, String message, @Nullable Throwable thrown) {
     try {
-      LOGGER.log(level, message, thrown);
+      logger.log(level, message, thrown);
     } catch (Throwable noWords) {
       // There is no other place to report it.
     }
