@@ -105,15 +105,27 @@ final class Job {
    * A process that was sent SIGTERM or SIGKILL.
    *
    * @param name of its program; the arguments may hold secrets
-   * @param isDaemon whether it had left the command's session, as ssh-agent does
    */
-  record Terminated(long pid, String name, boolean isDaemon) {}
+  record Terminated(long pid, String name, Role role) {}
+
+  /** What a process is to its job; {@link JobGuard} has the rules. */
+  enum Role {
+    WORK,
+    DAEMON,
+    /** A daemon that has forked twice, or work under {@code su}. */
+    UNKNOWN
+  }
 
   /** The processes that did not end by themselves. Complete once the job has ended. */
   List<Terminated> terminated() {
     return Stream.concat(
             guard.stream().flatMap(it -> it.terminated().stream()), terminatedHere.stream())
         .toList();
+  }
+
+  /** The ids of processes that may belong to the ended job, but were not recognised as its own. */
+  List<String> strays() {
+    return guard.map(JobGuard::strays).orElse(List.of());
   }
 
   /**
@@ -185,7 +197,7 @@ final class Job {
     for (ProcessHandle process : all) {
       String name = process.info().command().orElse("a process");
       if (process.isAlive() && process.destroy()) {
-        terminatedHere.add(new Terminated(process.pid(), name, false));
+        terminatedHere.add(new Terminated(process.pid(), name, Role.WORK));
       }
     }
     try {
@@ -193,7 +205,12 @@ final class Job {
               all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
           .get(TimeUnit.MILLISECONDS.convert(grace), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException stillRunning) {
-      all.forEach(ProcessHandle::destroyForcibly);
+      // The list comes first, because the children of a killed process cannot be found.
+      all.stream()
+          .filter(ProcessHandle::isAlive)
+          .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
+          .toList()
+          .forEach(ProcessHandle::destroyForcibly);
     }
   }
 }

@@ -18,7 +18,7 @@ final class JobAttempt {
    * Where {@code holdfast lock} and {@code holdfast once} differ.
    *
    * @param childrenWait how long processes may run on after the command has exited
-   * @param childrenMustFinish whether the attempt fails if one that is no daemon outlasts that time
+   * @param childrenMustFinish whether the attempt fails if work outlasts that time
    */
   record Rules(
       Duration childrenWait,
@@ -134,13 +134,34 @@ final class JobAttempt {
     if (exitCode != ExitCodes.OK) {
       return plan.period().givesBack(exitCode) ? Outcome.GIVEN_BACK : Outcome.FAILED;
     }
-    if (plan.rules().childrenMustFinish()
-        && !job.terminated().stream().allMatch(Job.Terminated::isDaemon)) {
+    if (plan.rules().childrenMustFinish() && hasTerminated(job, Job.Role.WORK)) {
       output.say(
           "the work is unfinished: let the command wait for its children, or raise --children-wait");
       return Outcome.TIMED_OUT;
     }
+    if (lease.period().isPresent()) {
+      warnOfUnfinishedWork(job);
+    }
     return Outcome.SUCCEEDED;
+  }
+
+  private static boolean hasTerminated(Job job, Job.Role role) {
+    return job.terminated().stream().anyMatch(it -> it.role() == role);
+  }
+
+  private void warnOfUnfinishedWork(Job job) {
+    String advice =
+        "; the run counts as a success. To change the user, put su before holdfast, or use setpriv";
+    List<String> strays = job.strays();
+    if (!strays.isEmpty()) {
+      output.warnOfProcesses(
+          "unfinished work may still run as another user (pid "
+              + String.join(", ", strays)
+              + ")"
+              + advice);
+    } else if (plan.rules().childrenMustFinish() && hasTerminated(job, Job.Role.UNKNOWN)) {
+      output.warnOfProcesses("that was a daemon, or unfinished work under su" + advice);
+    }
   }
 
   /** Releases the lease of a period whose work has finished. */

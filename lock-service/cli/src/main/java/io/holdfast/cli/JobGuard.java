@@ -46,11 +46,18 @@ final class JobGuard {
    * <p>The word {@code end} has the time until which the processes may finish by themselves. The
    * guard reports the processes that it signals on its output, but no more than fit into a pipe. If
    * it acts alone, it also names them on standard error, afterwards, because that write can block.
+   *
+   * <p>A process in the command's session is work, and one whose session still has its leader is a
+   * daemon. A session without a leader is left by a double fork, but also by {@code su -c}. There,
+   * a process is work if it has passed a login and has not detached: it holds the job's output, or
+   * drains a pipe whose writer has ended. {@code su -} removes both marks, so a new process in such
+   * a session that holds the job's output is reported as a stray. It may be another job's, and is
+   * not signalled.
    */
   private static final String SCRIPT =
       """
       trap '' HUP INT QUIT TERM TSTP PIPE
-      marks=$1 grace_alone=$2 grace=$3 tick=$4 limit=$5 command= ending= known= named= names= count=0
+      marks=$1 grace_alone=$2 grace=$3 tick=$4 limit=$5 command= ending= known= named= names= works= count=0
       read -r state <"/proc/$PPID/stat" && set -- ${state##*) } && home=$4
       read_clock() { read -r now _ </proc/uptime && now=${now%.*}${now#*.}; }
       runs() { # and is no zombie without threads, and may be ended by us; sets born, session
@@ -80,13 +87,46 @@ final class JobGuard {
           add $(grep -lsxE "PPid:.(${parents#|})" /proc/[0-9]*/status)
         done
       }
+      shares() { # a descriptor of the process, one of the job
+        [ "/proc/$process/fd/$1" -ef "/proc/$PPID/fd/$2" ] && [ ! "/proc/$PPID/fd/$2" -ef /dev/null ]
+      }
+      holds_output() { shares 1 1 || shares 2 2 || shares 1 2 || shares 2 1; }
+      drains() {
+        input=/proc/$process/fd/0
+        [ -p "$input" ] && ! shares 0 0 || return
+        for one in $found; do
+          [ ! "$input" -ef "/proc/$one/fd/1" ] && [ ! "$input" -ef "/proc/$one/fd/2" ] || return
+        done
+      }
+      logged_in() { # which resets the limits, or at least names another user
+        grep -qE "$marks" "/proc/$process/limits"
+        [ $? = 1 ] || tr '\\0' '\\n' <"/proc/$process/environ" | grep ^LOGNAME= | grep -qvxF "LOGNAME=$LOGNAME"
+      }
+      classify() { # One process with work decides, so the others need not delay the signal.
+        kind=UNKNOWN
+        case $found$named in *" $session "*) kind=DAEMON ;; esac
+        if [ "$session" = "$home" ] ||
+          { [ $kind = UNKNOWN ] && [ ! "$works" ] && { holds_output || drains; } && logged_in; }; then
+          kind=WORK works=yes
+        fi
+      }
+      report_strays() {
+        runs $$ && since=$born
+        for process in /proc/[0-9]*; do
+          process=${process#/proc/}
+          [ $count -lt 100 ] && [ ! -O "/proc/$process" ] && holds_output && runs "$process" || continue
+          [ "$born" -ge "$since" ] && [ "$session" != "$home" ] && ! runs "$session" || continue
+          count=$((count + 1))
+          echo "stray $process"
+        done
+      }
       report() {
         for process in $found; do
           case $named in *" $process "*) continue ;; esac
           [ $count -lt 100 ] && runs "$process" || continue
-          name=${state#*(} kind=daemon
+          name=${state#*(}
           name=${name%)*}
-          [ "$session" != "$home" ] || kind=child
+          classify
           named="$named $process " names="$names, $name (pid $process)" count=$((count + 1))
           printf '%s %s %s\\n' $kind "$process" "$name"
         done
@@ -118,13 +158,14 @@ final class JobGuard {
           now) [ "$value" -lt "$limit" ] || break ;;
           end)
             read_clock
-            [ "${value:-0}" -gt "$now" ] || value=$now
+            waits=yes
+            [ "${value:-0}" -gt "$now" ] || value=$now waits=
             if [ "$ending" ]; then
               [ "$value" -lt "$ending" ] || continue
               kill -KILL $!
             fi
             look # while the parents live
-            { end_by $((value + grace)) "$value"; echo done >"/proc/$$/fd/0"; } &
+            { end_by $((value + grace)) "$value"; [ ! "$waits" ] || report_strays; echo done >"/proc/$$/fd/0"; } &
             ending=$value
             ;;
           *) break ;;
@@ -146,7 +187,9 @@ final class JobGuard {
           + " command -v setsid && exec setsid \"$@\"; exec \"$@\"";
 
   private static final String NOT_STARTED = "not-started";
-  private static final Pattern TERMINATED = Pattern.compile("(?m)^(child|daemon) (\\d+) (.*)$");
+  private static final Pattern TERMINATED =
+      Pattern.compile("(?m)^(WORK|DAEMON|UNKNOWN) (\\d+) (.*)$");
+  private static final Pattern STRAY = Pattern.compile("(?m)^stray (\\d+)$");
 
   private final JobMarks marks;
   private final Job.Terms terms;
@@ -262,9 +305,14 @@ final class JobGuard {
         .map(
             it ->
                 new Job.Terminated(
-                    Long.parseLong(it.group(2)), it.group(3), it.group(1).equals("daemon")))
+                    Long.parseLong(it.group(2)), it.group(3), Job.Role.valueOf(it.group(1))))
         .distinct()
         .toList();
+  }
+
+  synchronized List<String> strays() {
+    readReports();
+    return STRAY.matcher(reports).results().map(it -> it.group(1)).distinct().toList();
   }
 
   synchronized boolean failedToStart() {

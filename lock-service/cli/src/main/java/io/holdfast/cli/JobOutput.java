@@ -74,6 +74,12 @@ final class JobOutput {
             + (wereLeftBehind ? ", which the command had left running" : ""));
   }
 
+  /** This warning is never dropped either. */
+  synchronized void warnOfProcesses(String message) {
+    namesProcesses = true;
+    warn(message);
+  }
+
   /** Drops the deferred messages, unless they explain why processes were terminated. */
   synchronized void drop() {
     if (namesProcesses) {

@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
       "",
       "On Linux, processes that the command leaves behind may finish under the lock for"
           + " --children-wait, or for at most --grace if it has failed. Then they are terminated,"
-          + " and the attempt fails unless all of them are daemons, which have left the command's"
+          + " and the attempt fails unless all of them may be daemons, which have left the command's"
           + " session (setsid).",
       "",
       "The command receives the beginning of its period in HOLDFAST_PERIOD, and the number of its"

@@ -4,6 +4,7 @@ import static io.holdfast.fixtures.Waits.TIMEOUT;
 import static io.holdfast.fixtures.Waits.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -239,6 +240,40 @@ class OnceTest {
         .contains("sleep (pid " + runs().get(0) + ")");
     assertThat(ClusterTest.runs(runs().get(0))).isFalse();
     assertThat(lastOutcome()).isEqualTo(outcome);
+  }
+
+  private static void assumeRoot() {
+    assumeTrue(System.getProperty("user.name").equals("root"), "root (to run su)");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "su nobody -s /bin/bash,      sleep 600 &,                            76, false",
+    "runuser nobody -s /bin/bash, exec &>/dev/null; : > >(sleep 600),     76, false",
+    "runuser -u nobody -- bash,   sleep 600 &>/dev/null &,                76, false",
+    "su nobody -s /bin/bash,      setsid -f sleep 600,                    0,  false",
+    "su nobody -s /bin/bash,      sleep 600 &>/dev/null &,                0,  true",
+    "su nobody -s /bin/bash,      (sleep 600 | cat) &>/dev/null &,        0,  true",
+    "setsid -w bash,              sleep 600 &,                            0,  true"
+  })
+  void workUnderSuFailsAndWhatMayBeADaemonDoesNot(
+      String shell, String script, int exitCode, boolean warns) throws Exception {
+    assumeRoot();
+    String line =
+        output(job(ONCE + " --children-wait=500ms", shell + " -c '" + script + "'"), exitCode);
+    assertThat(line).hasLineCount(1).contains("sleep (pid");
+    assertThat(line.contains("warning")).as(line).isEqualTo(warns);
+    assertThat(lastOutcome()).isEqualTo(exitCode == 0 ? "succeeded" : "failed");
+  }
+
+  @Test
+  void workThatALoginHidesIsAWarning() throws Exception {
+    assumeRoot();
+    String login = "prlimit --locks=unlimited su - nobody -s /bin/sh"; // Not every PAM resets it.
+    String line = output(job(ONCE, login + " -c 'sleep 600 & echo $!' >$0/runs"), 0);
+    String pid = runs().get(runs().size() - 1);
+    assertThat(ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroy()).isTrue();
+    assertThat(line).hasLineCount(1).contains("warning", "(pid " + pid + ")");
   }
 
   @Test

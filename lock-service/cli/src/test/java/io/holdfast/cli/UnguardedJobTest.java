@@ -6,13 +6,19 @@ import java.io.BufferedReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job without {@code /proc}, as on macOS. */
 class UnguardedJobTest {
-  @Test
-  void childThatIgnoresSigtermIsKilledAlthoughItsParentHasEnded() throws Exception {
-    String script = "(trap '' TERM; echo ready; exec sleep 600) & wait";
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "(trap '' TERM; echo ready; exec sleep 600) & wait",
+        "trap 'sleep 600 & wait' TERM; echo ready; while :; do :; done"
+      })
+  void childIsKilledAlthoughItsParentHasEndedOrItWasStartedDuringTheGrace(String script)
+      throws Exception {
     List<Process> pipeline =
         ProcessBuilder.startPipeline(
             List.of(new ProcessBuilder("sh", "-c", script), new ProcessBuilder("cat")));
