@@ -1,10 +1,14 @@
 package io.holdfast.cli;
 
+import io.holdfast.api.JobRow;
+import io.holdfast.api.JobStatus;
 import io.holdfast.api.Reply;
 import io.holdfast.cli.http.AdminClient;
+import io.holdfast.cli.http.Problem;
 import io.holdfast.cli.http.Response;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,14 +40,49 @@ final class RepairJobCommand extends OneCallCommand<Reply.JobRepaired> {
       paramLabel = "TIME",
       description =
           "The period, as 'holdfast jobs --history' prints it. Default: the newest one that"
-              + " failed, was missed or is late.")
+              + " failed, was missed or is late. Naming a pending one cancels its run, with a warning.")
   private @Nullable String period;
 
   @Mixin private AuditReason reason = new AuditReason();
 
   @Override
   Response<Reply.JobRepaired> ask(AdminClient admin) throws InterruptedException {
-    return admin.repairJob(lock, period, reason.text());
+    Optional<JobStatus> before = period == null ? Optional.empty() : status(admin);
+    Response<Reply.JobRepaired> answer = admin.repairJob(lock, period, reason.text());
+    long repaired = answer.reply().periodMillis();
+    if (before.isPresent() && !wasInTrouble(repaired, before.get())) {
+      warn(
+          "period %s had not failed and was not late, so its run is cancelled; 'holdfast reset-job' allows it again"
+              .formatted(Instant.ofEpochMilli(repaired)));
+    }
+    return answer;
+  }
+
+  /** A repair needs no permission to read, so it goes ahead without the status. */
+  private Optional<JobStatus> status(AdminClient admin) throws InterruptedException {
+    try {
+      return admin.job(lock).map(JobRow::status);
+    } catch (Problem problem) {
+      if (problem.kind() != Problem.Kind.REFUSED) {
+        throw problem;
+      }
+      warn("cannot check whether this cancels a run: " + problem.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private static boolean wasInTrouble(long periodMillis, JobStatus job) {
+    long graceMillis = job.lateMillis() - job.dueMillis();
+    boolean isLate =
+        job.dueMillis() != 0 && periodMillis + graceMillis <= System.currentTimeMillis();
+    return isLate
+        || job.periods().stream()
+            .map(JobStatus.Period::entry)
+            .anyMatch(it -> it.contains(periodMillis) && it.outcome().isBad());
+  }
+
+  private void warn(String message) {
+    spec.commandLine().getErr().println("holdfast: warning: " + message);
   }
 
   @Override

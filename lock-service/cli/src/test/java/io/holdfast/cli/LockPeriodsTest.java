@@ -12,6 +12,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -83,6 +84,18 @@ class LockPeriodsTest {
     int actual = command.awaitExit();
     assertThat(actual).as(command.output()).isEqualTo(exitCode);
     return command.output();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2h, 0, true", "2h, 9, true", "5m, 0, false"})
+  void aRepairWarnsIfItCancelsARunThatIsNotLate(String grace, int exitCode, boolean warns)
+      throws Exception {
+    Instant due = Instant.ofEpochSecond(Instant.now().getEpochSecond() - 3_600);
+    output(job(MONDAY + "--next=" + due + " --late-after=" + grace, "exit " + exitCode), exitCode);
+    assertThat(ask("repair-job", "--period=" + due).contains("its run is cancelled"))
+        .isEqualTo(warns);
+    assertThat(output(start(cluster, "repair-job", MONDAY), exitCode == 0 ? 1 : 0))
+        .doesNotContain("warning");
   }
 
   @Test

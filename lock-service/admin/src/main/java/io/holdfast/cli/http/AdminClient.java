@@ -261,6 +261,14 @@ public final class AdminClient {
     }
   }
 
+  /** One job with its periods. A name is the first of those that have it as their prefix. */
+  public Optional<JobRow> job(String lock) throws InterruptedException {
+    String path = "/v1/jobs?max=1&state=all&prefix=" + HttpApi.encode(lock);
+    return get(path, Reply.JobPage.class).reply().jobs().stream()
+        .filter(row -> row.lock().equals(lock))
+        .findFirst();
+  }
+
   /** Whether any job has this prefix. */
   public boolean hasJobs(String prefix) throws InterruptedException {
     return !get("/v1/jobs?max=1&prefix=" + HttpApi.encode(prefix), Reply.JobPage.class)
