@@ -72,7 +72,7 @@ func TestAnImmediateGrantIsConfirmedFromLevelTen(t *testing.T) {
 }
 
 func TestAStartBeyondTheGraceOfThePeersFiringIsAWarning(t *testing.T) {
-	check := func(late time.Duration, warnings int, options ...Option) {
+	check := func(t *testing.T, late time.Duration, warnings int, options ...Option) {
 		s := newScript(t)
 		job := s.client.OncePer("a", Cron("* * * * *", "").At(noon.Add(late)))
 		run := func() error { _, err := job.Run(background, succeeds, options...); return err }
@@ -86,9 +86,9 @@ func TestAStartBeyondTheGraceOfThePeersFiringIsAWarning(t *testing.T) {
 		}
 		equal(t, warnings, 0)
 	}
-	check(5*time.Minute, 0)
-	check(5*time.Minute+time.Second, 2)
-	check(time.Hour, 0, LateAfter(time.Hour))
+	t.Run("punctual", func(t *testing.T) { check(t, 5*time.Minute, 0) })
+	t.Run("late", func(t *testing.T) { check(t, 5*time.Minute+time.Second, 2) })
+	t.Run("allowed", func(t *testing.T) { check(t, time.Hour, 0, LateAfter(time.Hour)) })
 }
 
 func TestOnlyAStandbyWithTimeLeftOutlastsAnAbsentService(t *testing.T) {

@@ -65,6 +65,32 @@ class MonitoringTest {
     assertThat(seen).hasSameElementsAs(QuickAlerts.namesIn(RULES));
   }
 
+  @Test
+  void theAlertForALateJobLastsThroughItsRetries() throws Exception {
+    assumeTrue(canRun(), "root and Prometheus (apt install prometheus)");
+    String test =
+        """
+        rule_files: [%s]
+        tests:
+          - interval: 1m
+            input_series:
+              - series: holdfast_peer_jobs_in_trouble{job="h", lock="a", state="late"}
+                values: 1 1 stale 1 stale
+              - series: holdfast_peer_jobs_in_trouble{job="h", lock="a", state="failing"}
+                values: _ _ 1 stale
+            promql_expr_test:
+              - expr: sum(count_over_time(ALERTS{alertname="HoldfastJobLate", alertstate="firing"}[1h]))
+                eval_time: 10m
+                exp_samples: [{labels: "{}", value: 3}]
+        """
+            .formatted(RULES);
+    SmallDisk.run(
+        "promtool",
+        "test",
+        "rules",
+        Files.writeString(folder.resolve("test.yaml"), test).toString());
+  }
+
   private Set<String> alertsOfACluster(List<Path> rules) throws Exception {
     ClusterPlan plan =
         ClusterPlan.onFreePorts("watched", folder, 3)
