@@ -24,7 +24,7 @@ call() {
 start() { # period, now, mode
   if [ $(($2 % 2)) = 1 ]; then hourly='--cron=0 * * * *'; else hourly=--every=1h; fi
   # The simulated hours have ended, and with them the default wait.
-  { said=$(call once command "$hourly" --wait "$wait" --at "$(date -u -d "@$2" +%FT%TZ)" -- sh -c "$job" "$3" 2>&1 >&3); } 3>&1
+  { said=$(call once command "$hourly" --late-after 1h --wait "$wait" --at "$(date -u -d "@$2" +%FT%TZ)" -- sh -c "$job" "$3" 2>&1 >&3); } 3>&1
   case $?:$said in
     "0:ran here") echo "succeeded $1" ;;
     0:) echo "done $1" ;;
