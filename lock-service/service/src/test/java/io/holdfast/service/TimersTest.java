@@ -71,6 +71,23 @@ class TimersTest {
                 assertThat(millis).as(timer).isBetween(DUE_MILLIS, DUE_MILLIS + lateMillis));
   }
 
+  @Test
+  void whatFallsDueDuringATransferThatFailsEndsAfterIt() {
+    ServiceCluster cluster = new ServiceCluster(1);
+    ServicePeer leader = cluster.settledLeader();
+    ServicePeer target = cluster.follower();
+    IntConsumer failingTransfer =
+        second -> {
+          if (second == DUE_MILLIS / 1_000 - 1) {
+            cluster.world.runMillis(850);
+            target.pauseMillis(60_000);
+            leader.node().execute(() -> leader.node().core().transferLeadership(target.id()));
+          }
+        };
+    assertLateAtMost(run(cluster, failingTransfer), 2_000);
+    assertThat(cluster.leader()).isSameAs(leader);
+  }
+
   private static void transfer(ServiceCluster cluster, ServicePeer to) {
     cluster.client(cluster.leader()).persist(new Request.Transfer(to.id().toString()));
     assertThat(cluster.settledLeader()).isSameAs(to);

@@ -426,7 +426,7 @@ public final class Peer implements PeerPort, AutoCloseable {
           broken);
       try {
         service.abandonCalls("the peer failed");
-      } catch (RuntimeException worse) {
+      } catch (RuntimeException | Error worse) {
         LOG.error("pending requests could not be answered", worse);
       }
       onFailure.accept(broken);

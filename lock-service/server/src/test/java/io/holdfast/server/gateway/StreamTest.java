@@ -11,10 +11,16 @@ import io.holdfast.api.SessionEnd;
 import io.holdfast.service.ClientChannel;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
+import java.net.URI;
+import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -245,6 +251,27 @@ class StreamTest {
         assertThat(sign.isArray()).isTrue();
         assertThat(sign).isEmpty();
       }
+    }
+  }
+
+  @Test
+  void aSilentWebSocketGetsPings() throws Exception {
+    GatewayHarness.Settings settings = new GatewayHarness.Settings();
+    settings.heartbeatMillis = 10;
+    CountDownLatch pings = new CountDownLatch(20);
+    WebSocket.Listener counting =
+        new WebSocket.Listener() {
+          @Override
+          public CompletionStage<?> onPing(WebSocket socket, ByteBuffer message) {
+            pings.countDown();
+            return WebSocket.Listener.super.onPing(socket, message);
+          }
+        };
+    try (GatewayHarness harness = new GatewayHarness(settings.build())) {
+      URI stream = URI.create("ws://127.0.0.1:" + harness.gateway.port() + "/v1/stream");
+      WebSocket socket = harness.client().newWebSocketBuilder().buildAsync(stream, counting).get();
+      socket.sendText("{\"id\":1,\"op\":\"hello\",\"protocol\":1,\"client\":\"t\"}", true).get();
+      assertThat(pings.await(30, TimeUnit.SECONDS)).isTrue();
     }
   }
 

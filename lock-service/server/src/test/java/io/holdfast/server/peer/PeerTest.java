@@ -39,6 +39,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +97,32 @@ class PeerTest {
         (Reply.LockState) again.persist(new Request.GetLock("orders/42", false));
     assertThat(state.holders()).hasSize(1);
     assertThat(state.token()).isEqualTo(1);
+  }
+
+  @Test
+  void aLeaderWhoseEventLoopFailsSaysSoAndTheOthersGoOn() throws InterruptedException {
+    startAll();
+    await("a leader").until(() -> peers.stream().anyMatch(PeerTest::leads));
+    Peer leader = peers.stream().filter(PeerTest::leads).findFirst().orElseThrow();
+    Error planted = new LinkageError("planted");
+    AtomicBoolean reported = new AtomicBoolean();
+    Client breaking =
+        new Client(leader) {
+          @Override
+          public void flush() {
+            if (!reported.get()) {
+              throw planted;
+            }
+          }
+        };
+    breaking.send(new Request.GetLock("orders/42", false));
+
+    assertThat(failures.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isSameAs(planted);
+    reported.set(true);
+    assertThat(leader.state().live()).isFalse();
+    Client other = new Client(peers.get((peers.indexOf(leader) + 1) % peers.size()));
+    assertThat(other.persist(new Request.OpenSession("n", 600_000, "test")))
+        .isInstanceOf(Reply.SessionOpened.class);
   }
 
   @Test
@@ -239,7 +266,7 @@ class PeerTest {
   }
 
   /** A connection whose replies are waited for. */
-  private static final class Client implements ClientChannel {
+  private static class Client implements ClientChannel {
     private final Peer peer;
     private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();

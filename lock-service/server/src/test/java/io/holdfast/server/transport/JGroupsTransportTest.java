@@ -35,6 +35,23 @@ class JGroupsTransportTest {
   private static final int BURST = 5_000;
 
   @Test
+  void aConnectionThatOutlivedARestartOfItsPeerIsReplaced() throws InterruptedException {
+    // The former process stays, as its connection does when a machine loses power.
+    try (TestPeer one = TestPeer.start(1);
+        TestPeer former = TestPeer.start(2);
+        TestPeer restarted = TestPeer.start(2)) {
+      TestPeer.connect(one, former);
+      one.reach(former);
+      former.reach(one);
+      long opened = one.metricsOf(former.id).connections().opened();
+      restarted.transport.connect(List.of(one.member()));
+      restarted.reach(one);
+      one.reach(former);
+      assertThat(one.metricsOf(former.id).connections().opened()).isGreaterThan(opened);
+    }
+  }
+
+  @Test
   void everyMessageArrivesUnalteredAtEveryReceiver() throws InterruptedException {
     assertThat(MessageSamples.all().stream().map(Object::getClass).collect(Collectors.toSet()))
         .isEqualTo(Set.of(Message.class.getPermittedSubclasses()));
