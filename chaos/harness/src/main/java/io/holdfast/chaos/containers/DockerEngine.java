@@ -59,7 +59,8 @@ final class DockerEngine {
       throw new IOException(
           "Docker Engine is not reachable ("
               + e.getMessage()
-              + "); start it, on a bare Debian machine with docker/start-docker.sh, or use"
+              + "); start it, on a bare Debian machine with docker/start-docker.sh, and let this"
+              + " user open its socket (group 'docker'), or use"
               + " --on processes. Without access to a registry, set TESTCONTAINERS_RYUK_DISABLED=true",
           e);
     }
