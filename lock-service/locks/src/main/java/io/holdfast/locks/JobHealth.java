@@ -34,7 +34,7 @@ public record JobHealth(LockName lock, JobState state, boolean hasMissed, long d
     boolean hasCalendar = !last.zone().isEmpty();
     // A failure shows that the period is due, even if the schedule does not say since when.
     boolean isLate =
-        hasFailed || isRetry
+        (hasFailed || isRetry)
             ? hasPassed(oldestDue + timing.graceMillis(), now)
             : !isRunning && (timing.isLate(due, now) || (isOldAndOverdue && !hasCalendar));
     boolean hasMissed =
