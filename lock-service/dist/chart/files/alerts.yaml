@@ -104,6 +104,31 @@ groups:
           description: A client exceeds its share of in-flight requests, or the peer is overloaded.
           runbook_url: docs/monitoring.md#holdfastrequestsrefused
 
+      - alert: HoldfastLimitNearlyReached
+        expr: >-
+          max by (job) (holdfast_peer_share_used_percent >= 80
+          or holdfast_peer_limit_used_percent >= 80
+          or holdfast_gateway_connections_used_percent >= 80)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: A limit of {{ $labels.job }}, or a client's share of it, is {{ $value }}% full
+          description: Requests are refused from 100%. The peers' logs name the limit.
+          runbook_url: docs/monitoring.md#holdfastlimitnearlyreached
+
+      - alert: HoldfastLimitExceeded
+        expr: >-
+          sum by (job, peer) (increase(holdfast_peer_limit_refusals_total[5m]) > 0
+          or increase(holdfast_gateway_watches_refused_total[5m]) > 0
+          or increase(holdfast_gateway_connections_refused_total[5m]) > 0)
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.peer }} of {{ $labels.job }} has refused clients because of a limit"
+          description: The peer's log names the limit and the client.
+          runbook_url: docs/monitoring.md#holdfastlimitexceeded
+
       - alert: HoldfastSessionsExpire
         expr: max by (job) (rate(holdfast_peer_sessions_expired_total[5m])) > 0.1
         for: 5m

@@ -140,3 +140,29 @@ tests:
               description: A period ended without a success. A later success does not make up for it. See 'holdfast jobs --check'.
               runbook_url: docs/monitoring.md#holdfastjobmissed
       - {alertname: HoldfastJobMissed, eval_time: 8m, exp_alerts: []}
+
+  - name: each limit alerts from 80% and from its first refusal, until it is relieved
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_peer_share_used_percent{job="holdfast-a", peer="peer-1"}', values: 79x4 80x4 10x9}
+      - {series: 'holdfast_peer_limit_refusals_total{job="holdfast-a", peer="peer-1"}', values: 0x7 1x11}
+      - {series: 'holdfast_peer_limit_used_percent{job="holdfast-b", peer="peer-1"}', values: 79x4 80x4 10x9}
+      - {series: 'holdfast_gateway_watches_refused_total{job="holdfast-b", peer="peer-1"}', values: 0x7 1x11}
+      - {series: 'holdfast_gateway_connections_used_percent{job="holdfast-c", peer="peer-1"}', values: 79x4 80x4 10x9}
+      - {series: 'holdfast_gateway_connections_refused_total{job="holdfast-c", peer="peer-1"}', values: 0x7 1x11}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname=~"HoldfastLimit.*", alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertname=~"HoldfastLimit.*", alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="HoldfastLimitNearlyReached"}', value: 3}
+      - expr: count by (alertname) (ALERTS{alertname=~"HoldfastLimit.*", alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="HoldfastLimitNearlyReached"}', value: 3}
+          - {labels: '{alertname="HoldfastLimitExceeded"}', value: 3}
+      - expr: count by (alertname) (ALERTS{alertname=~"HoldfastLimit.*", alertstate="firing"})
+        eval_time: 15m
+        exp_samples: []

@@ -18,6 +18,11 @@ final class Account {
   /** The part of {@link #bytes} that is in {@link ResponseMemory}. */
   long finishedBytes;
 
+  /** Of one lock. */
+  final LargestCount mostHolds = new LargestCount();
+
+  final LargestCount mostPlaces = new LargestCount();
+
   /** The locks that it holds or waits for; never iterated. */
   private final Map<LockRecord, Part> parts = new LinkedHashMap<>();
 
@@ -44,6 +49,12 @@ final class Account {
     }
     part.holds += holds;
     part.places += places;
+    if (holds != 0) {
+      mostHolds.changed(part.holds, holds);
+    }
+    if (places != 0) {
+      mostPlaces.changed(part.places, places);
+    }
     if (part.holds == 0 && part.places == 0) {
       parts.remove(lock);
       bytes -= Weight.of(lock);

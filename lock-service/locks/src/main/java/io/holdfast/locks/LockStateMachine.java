@@ -447,6 +447,11 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     return found == null || account == null ? Usage.OfLock.NOTHING : account.view(found);
   }
 
+  /** Begins a scan of how much of the limits is in use. */
+  public Scan scanUsage(UsageVisitor visitor) {
+    return UsageScan.of(() -> state, visitor);
+  }
+
   /** Whether a session was opened with this nonce, as long as that is remembered. */
   public boolean knowsOpening(String principal, String nonce) {
     SessionRecord.NonceKey key = new SessionRecord.NonceKey(principal, nonce);

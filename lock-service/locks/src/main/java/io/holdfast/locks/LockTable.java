@@ -16,9 +16,14 @@ final class LockTable {
   private @Nullable LockRecord oldestIdle;
   private @Nullable LockRecord newestIdle;
   private int idleCount;
+  private long idleBytes;
 
   int size() {
     return byName.size();
+  }
+
+  long idleBytes() {
+    return idleBytes;
   }
 
   int idleCount() {
@@ -83,6 +88,7 @@ final class LockTable {
     }
     newestIdle = lock;
     idleCount++;
+    idleBytes += Weight.of(lock);
   }
 
   void unlinkIdle(LockRecord lock) {
@@ -103,5 +109,6 @@ final class LockTable {
     lock.nextIdle = null;
     lock.inIdleList = false;
     idleCount--;
+    idleBytes -= Weight.of(lock);
   }
 }

@@ -82,6 +82,9 @@ final class State {
   /** The greatest token granted so far of all locks. */
   long tokenMax;
 
+  final LargestCount mostHolders = new LargestCount();
+  final LargestCount longestQueue = new LargestCount();
+
   int holdCount;
   int cachedCount;
   int waitCount;
@@ -333,6 +336,7 @@ final class State {
   void link(Hold hold) {
     countCached(hold, 1);
     hold.lock.addHold(hold);
+    mostHolders.changed(hold.lock.holdCount, 1);
     hold.session.addHold(hold);
     holdsByAge.add(hold);
     count(hold.session, hold.lock, 1, 0);
@@ -345,6 +349,7 @@ final class State {
   void unlink(Hold hold) {
     countCached(hold, -1);
     hold.lock.removeHold(hold);
+    mostHolders.changed(hold.lock.holdCount, -1);
     hold.session.removeHold(hold);
     holdsByAge.remove(hold);
     weigh(hold.session, -Weight.of(hold));
@@ -384,6 +389,7 @@ final class State {
   void link(Wait wait) {
     for (QueueEntry entry : wait.entries) {
       entry.lock.addWaiter(entry);
+      longestQueue.changed(entry.lock.waiterCount, 1);
       if (entry.lock.waiterCount == 1) {
         awaited.add(entry.lock);
       }
@@ -400,6 +406,7 @@ final class State {
   void unlink(Wait wait) {
     for (QueueEntry entry : wait.entries) {
       entry.lock.removeWaiter(entry);
+      longestQueue.changed(entry.lock.waiterCount, -1);
       if (entry.lock.waiterCount == 0) {
         awaited.remove(entry.lock);
       }

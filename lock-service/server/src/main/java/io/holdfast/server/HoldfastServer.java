@@ -148,7 +148,8 @@ public final class HoldfastServer implements AutoCloseable {
       opened.complete(gateway);
       Runnable reopenAudit = ownsProcess ? () -> Logging.reopenAudit(AuditLog.LOGGER) : () -> {};
       Secrets secrets = new Secrets(config, principals, gateway, peer, reopenAudit);
-      Upkeep upkeep = new Upkeep(secrets, new Shortages(config, ownsProcess), peer);
+      Upkeep upkeep =
+          new Upkeep(secrets, new Shortages(config, ownsProcess), peer, gateway.metrics());
       return new HoldfastServer(peer, gateway, metrics, failure, secrets, upkeep, spans);
     } catch (GatewayException | RuntimeException | Error e) {
       opened.completeExceptionally(e);

@@ -1,6 +1,7 @@
 package io.holdfast.server;
 
 import io.holdfast.api.Limits;
+import io.holdfast.server.gateway.GatewayMetrics;
 import io.holdfast.server.peer.Peer;
 import io.holdfast.service.PeerGauge;
 import java.util.Optional;
@@ -29,14 +30,17 @@ final class Upkeep implements AutoCloseable {
           });
   private final Shortages shortages;
   private final Peer peer;
+  private final GatewayMetrics gateway;
+  private final LimitWarnings limits = new LimitWarnings(LOG::warn);
   private final JobCapacityWarning jobCapacity = new JobCapacityWarning();
   private final StallWarning stalls = new StallWarning();
   private Optional<String> shortage = Optional.empty();
   private long loggedLevel = -1;
 
-  Upkeep(Secrets secrets, Shortages shortages, Peer peer) {
+  Upkeep(Secrets secrets, Shortages shortages, Peer peer, GatewayMetrics gateway) {
     this.shortages = shortages;
     this.peer = peer;
+    this.gateway = gateway;
     repeat("check of resources", this::look, INTERVAL_MILLIS);
     repeat("check of secrets", secrets::reloadIfChanged, INTERVAL_MILLIS);
     repeat("fsync of the log's end", peer::syncLogEnd, 0);
@@ -69,8 +73,16 @@ final class Upkeep implements AutoCloseable {
       peer.refuseGrowth(found);
     }
     logFeatureLevel();
+    logLimits();
     jobCapacity.at(peer.metrics().gauge(PeerGauge.JOBS_CAPACITY_PERCENT)).ifPresent(LOG::warn);
     peer.metrics().stall().flatMap(it -> stalls.about(it, System.nanoTime())).ifPresent(LOG::warn);
+  }
+
+  private void logLimits() {
+    long now = System.nanoTime();
+    peer.metrics().limitRefusals().forEach(refusals -> limits.refused(refusals, now));
+    limits.used(peer.metrics().fullestLimit(), peer.metrics().fullestShare(), now);
+    limits.used(gateway.connectionsInUse(), gateway.largestShareOfConnections(), now);
   }
 
   /** A peer that is not ready may still be replaying earlier levels. */

@@ -1,6 +1,7 @@
 package io.holdfast.service;
 
 import io.holdfast.api.Reply;
+import io.holdfast.locks.LargestCount;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ final class ClientShares {
   private final int countMax;
   private final int shareMax;
   private final Map<String, Integer> countByClient = new LinkedHashMap<>();
+  private final LargestCount largest = new LargestCount();
   private int count;
 
   ClientShares(int countMax, int sharePercent) {
@@ -41,8 +43,16 @@ final class ClientShares {
 
   void add(String client, int more) {
     count += more;
-    countByClient.merge(client, more, Integer::sum);
+    largest.changed(countByClient.merge(client, more, Integer::sum), more);
     countByClient.remove(client, 0);
+  }
+
+  LimitUse use(String what) {
+    return new LimitUse(what, "this peer", count, countMax);
+  }
+
+  LimitUse largestShare(String what) {
+    return new LimitUse(what, "one client of this peer", largest.get(), shareMax);
   }
 
   int count() {

@@ -32,7 +32,9 @@ public enum PeerCounter {
   PERIODS_AHEAD(
       "periods.ahead", "Acquires refused as leader because their period lay too far ahead"),
   LEADER_CHANGES("leader.changes", "Changes of the known leader or term"),
-  SNAPSHOTS_RESTORED("snapshots.restored", "Snapshots installed from another peer");
+  SNAPSHOTS_RESTORED("snapshots.restored", "Snapshots installed from another peer"),
+  LIMIT_REFUSALS(
+      "limit.refusals", "Requests of this peer's clients that a limit or a share refused");
 
   private final String metricName;
   private final String description;

@@ -36,7 +36,9 @@ public enum PeerGauge {
       "Age of the oldest hold that has waiters, except leaders and periods (a lower bound)"),
   JOBS_CAPACITY_PERCENT(
       "jobs.capacity.used.percent",
-      "How much of their capacity the records of jobs use; new jobs are refused from 100");
+      "How much of their capacity the records of jobs use; new jobs are refused from 100"),
+  LIMIT_USED_PERCENT("limit.used.percent", "Use of the fullest limit, without what can be evicted"),
+  SHARE_USED_PERCENT("share.used.percent", "Use of the fullest share that a client has of a limit");
 
   private final String metricName;
   private final String description;

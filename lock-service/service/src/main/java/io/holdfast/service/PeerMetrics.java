@@ -1,10 +1,12 @@
 package io.holdfast.service;
 
+import io.holdfast.api.Reply;
 import io.holdfast.locks.MultiLockStall;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,12 @@ public final class PeerMetrics {
   private final Map<PeerTimer, TimeHistogram> timers = new EnumMap<>(PeerTimer.class);
   private volatile List<JobTrouble> jobTrouble = new JobSweep().found();
   private volatile @Nullable MultiLockStall stall;
+  private volatile LimitUse fullestLimit = LimitUse.NONE;
+  private volatile LimitUse fullestShare = LimitUse.NONE;
+  private volatile List<LimitRefusals> limitRefusals = List.of();
+
+  /** Only the event loop uses it. The names of limits are a fixed set. */
+  private final Map<String, LimitRefusals> refusalsByLimit = new TreeMap<>();
 
   /** All zero, as for a peer that was never started. */
   public PeerMetrics() {
@@ -52,6 +60,38 @@ public final class PeerMetrics {
   /** At the leader, the oldest stall behind a multi-lock, once it has lasted some seconds. */
   public Optional<MultiLockStall> stall() {
     return Optional.ofNullable(stall);
+  }
+
+  /** What {@link PeerGauge#LIMIT_USED_PERCENT} refers to. */
+  public LimitUse fullestLimit() {
+    return fullestLimit;
+  }
+
+  /** What {@link PeerGauge#SHARE_USED_PERCENT} refers to. */
+  public LimitUse fullestShare() {
+    return fullestShare;
+  }
+
+  /** {@link PeerCounter#LIMIT_REFUSALS} by limit. */
+  public List<LimitRefusals> limitRefusals() {
+    return limitRefusals;
+  }
+
+  void setFullest(LimitUse limit, LimitUse share) {
+    fullestLimit = limit;
+    fullestShare = share;
+    set(PeerGauge.LIMIT_USED_PERCENT, limit.percent());
+    set(PeerGauge.SHARE_USED_PERCENT, share.percent());
+  }
+
+  void refusedByLimit(String client, Reply.Failed refusal) {
+    add(PeerCounter.LIMIT_REFUSALS);
+    refusalsByLimit.compute(
+        String.valueOf(refusal.field()),
+        (limit, before) ->
+            new LimitRefusals(
+                limit, before == null ? 1 : before.count() + 1, client, refusal.message()));
+    limitRefusals = List.copyOf(refusalsByLimit.values());
   }
 
   void setStall(@Nullable MultiLockStall found) {

@@ -61,6 +61,7 @@ public final class PeerService implements EventLoop {
   private final Watches watches;
   private final Backups backups;
   private final Digests digests;
+  private final LimitSweep limitSweep;
   private final ClientAnswers answers;
   private final Connections connections = new Connections();
   private final Admission admission;
@@ -97,6 +98,7 @@ public final class PeerService implements EventLoop {
     this.answers = new ClientAnswers(context, subscriptions, queries, replies, connections);
     this.watches = new Watches(context, this::push);
     this.admission = new Admission(context, calls, subscriptions, forwarder);
+    this.limitSweep = new LimitSweep(context);
     this.digests = new Digests(context);
     this.backups = new Backups(context, (asker, request) -> accept(asker, "", 1, request));
   }
@@ -489,6 +491,9 @@ public final class PeerService implements EventLoop {
 
   private void replied(Call call, Call.Origin.Client client, Reply reply, long index) {
     admission.answeredAsOf(index);
+    if (reply instanceof Reply.Failed failed && failed.error() == ErrorCode.LIMIT_EXCEEDED) {
+      context.metrics().refusedByLimit(call.client(), failed);
+    }
     answers.give(call, client, reply, index);
     if (!call.request().op().isRead() && call.request().op() != Op.KEEP_ALIVE) {
       long began = call.holdUntilNanos() - context.settings().times().holdNanos();
@@ -540,6 +545,7 @@ public final class PeerService implements EventLoop {
     context.measure(status);
     leaderRequests.measure(status.featureLevel());
     tellShortage();
+    limitSweep.advance(subscriptions.shares(), watches.shares());
     metrics.set(PeerGauge.WAITERS, subscriptions.waiterCount());
     metrics.set(PeerGauge.WATCHES, watches.count());
     metrics.set(PeerGauge.CALLS, calls.count());

@@ -170,6 +170,10 @@ final class Subscriptions {
     return !attached.isEmpty();
   }
 
+  ClientShares shares() {
+    return shares;
+  }
+
   int waiterCount() {
     return waiters.size();
   }

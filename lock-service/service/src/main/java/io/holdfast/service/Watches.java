@@ -195,6 +195,10 @@ final class Watches {
     return shares.count();
   }
 
+  ClientShares shares() {
+    return shares;
+  }
+
   /** Keeps an event that concerns a lock. */
   void event(LockEvent event) {
     Event.LockChanged change = changeBy(event);

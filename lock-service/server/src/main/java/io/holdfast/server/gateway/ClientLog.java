@@ -17,6 +17,7 @@ final class ClientLog {
   private final RepeatedEvent slow = new RepeatedEvent();
   private final RepeatedEvent hoarding = new RepeatedEvent();
   private final RepeatedEvent connections = new RepeatedEvent();
+  private final RepeatedEvent watches = new RepeatedEvent();
   private final RepeatedEvent overloaded = new RepeatedEvent();
   private final RepeatedEvent delayed = new RepeatedEvent();
   private final RepeatedEvent unauthorized = new RepeatedEvent();
@@ -71,6 +72,15 @@ final class ClientLog {
             LOG.warn(
                 "client {} was refused: limit.connections is reached, or one client's share of"
                     + " it{}",
+                from,
+                others(more)));
+  }
+
+  void tooManyWatches(String from) {
+    watches.happened(
+        more ->
+            LOG.warn(
+                "client {} was refused a watch: limit.watches-per-connection is reached{}",
                 from,
                 others(more)));
   }

@@ -23,7 +23,8 @@ public enum GatewayCounter {
   FORBIDDEN("forbidden", "Requests refused for lack of permission"),
   TIMED_OUT("timed.out", "HTTP requests whose body or response timed out"),
   LONG_POLLS("long.polls", "HTTP requests that waited for a lock"),
-  EVENT_STREAMS("event.streams", "Event streams opened");
+  EVENT_STREAMS("event.streams", "Event streams opened"),
+  WATCHES_REFUSED("watches.refused", "Watches refused because of the limit per connection");
 
   private final String metricName;
   private final String description;

@@ -1,6 +1,7 @@
 package io.holdfast.server.gateway;
 
 import io.holdfast.server.security.CertificateExpiry;
+import io.holdfast.service.LimitUse;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -28,6 +29,16 @@ public final class GatewayMetrics {
   /** Client connections open now. */
   public int connections() {
     return connections.count();
+  }
+
+  /** How full {@code limit.connections} is. */
+  public LimitUse connectionsInUse() {
+    return connections.inUse();
+  }
+
+  /** How full the fullest share of that limit is. */
+  public LimitUse largestShareOfConnections() {
+    return connections.largestShare();
   }
 
   /** New connections that wait for admission. */

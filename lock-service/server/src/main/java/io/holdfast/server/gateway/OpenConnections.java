@@ -2,6 +2,8 @@ package io.holdfast.server.gateway;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
+import io.holdfast.locks.LargestCount;
+import io.holdfast.service.LimitUse;
 import io.vertx.core.net.SocketAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -37,6 +39,7 @@ final class OpenConnections {
   private final Map<Ends, Connection> byEnds = new HashMap<>();
 
   private final Set<Connection> idle = new LinkedHashSet<>();
+  private final LargestCount largestShare = new LargestCount();
   private int inUse;
 
   OpenConnections(GatewaySettings.Bounds bounds) {
@@ -164,7 +167,7 @@ final class OpenConnections {
           user.client() + " has reached the per-client connection limit of this peer");
     }
     connection.user = user;
-    user.connections++;
+    largestShare.changed(++user.connections, 1);
     inUse++;
     return null;
   }
@@ -175,6 +178,15 @@ final class OpenConnections {
         "connections",
         Integer.toString(count),
         reason + "; use another peer, or close connections that are not needed");
+  }
+
+  synchronized LimitUse inUse() {
+    return new LimitUse("connections", "this peer", inUse, bounds.connections());
+  }
+
+  synchronized LimitUse largestShare() {
+    int allowed = bounds.shareOf(bounds.connections());
+    return new LimitUse("connections", "one client of this peer", largestShare.get(), allowed);
   }
 
   /** Connections open now, idle ones included. */
@@ -191,7 +203,7 @@ final class OpenConnections {
 
   private void free(Connection connection) {
     if (connection.user != null) {
-      connection.user.connections--;
+      largestShare.changed(--connection.user.connections, -1);
       connection.user = null;
       inUse--;
     }

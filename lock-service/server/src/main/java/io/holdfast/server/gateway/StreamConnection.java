@@ -249,6 +249,8 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
       return refusal;
     }
     if (request.op() == Op.WATCH && watches >= parts.settings().bounds().watchesPerConnection()) {
+      parts.metrics().add(GatewayCounter.WATCHES_REFUSED);
+      parts.clientLog().tooManyWatches(socket.remote());
       return Reply.Failed.of(
           ErrorCode.LIMIT_EXCEEDED,
           "watches",

@@ -132,6 +132,10 @@ public final class ServerMetrics implements AutoCloseable {
     }
     measure("gateway.connections", "Client connections open now", metrics::connections);
     measure(
+        "gateway.connections.used.percent",
+        "Use of the connection limit, or of the fullest share of it if that is higher",
+        () -> metrics.connectionsInUse().orFuller(metrics.largestShareOfConnections()).percent());
+    measure(
         "gateway.connections.waiting",
         "New connections that wait for admission",
         metrics::connectionsWaiting);

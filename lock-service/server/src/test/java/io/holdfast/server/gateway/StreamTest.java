@@ -227,6 +227,8 @@ class StreamTest {
       assertThat(stream.next().path("result").asText()).isEqualTo("watching");
       stream.send("{\"id\":3,\"op\":\"watch\",\"prefix\":\"\"}");
       assertThat(stream.next().path("error").asText()).isEqualTo("limit-exceeded");
+      assertThat(harness.gateway.metrics().count(GatewayCounter.WATCHES_REFUSED)).isOne();
+      assertThat(harness.gateway.metrics().largestShareOfConnections().used()).isOne();
       stream.send("{\"id\":4,\"op\":\"unwatch\",\"watch\":1}");
       assertThat(stream.next().path("result").asText()).isEqualTo("unwatched");
       stream.send("{\"id\":5,\"op\":\"watch\",\"prefix\":\"\"}");
