@@ -44,6 +44,7 @@ final class Answers {
   private int from;
   private int size;
   private long bytes;
+  private long textBytes;
   private @Nullable Map<String, Answer> byKey;
   private @Nullable RetainedAnswers retained;
 
@@ -56,9 +57,14 @@ final class Answers {
     return retained == null ? bytes : bytes + retained.bytes();
   }
 
-  /** The same without the grants and keys that are never evicted. */
+  /** What the ids and lock names in the windows add to {@link #bytes}. */
+  long textBytes() {
+    return retained == null ? textBytes : textBytes + retained.textBytes();
+  }
+
+  /** Both together, without the grants and keys that are never evicted. */
   long spareBytes() {
-    return retained == null ? bytes : bytes + retained.spareBytes();
+    return bytes + textBytes() + (retained == null ? 0 : retained.spareBytes());
   }
 
   Spare spare() {
@@ -139,7 +145,8 @@ final class Answers {
       if (byKey == null) {
         byKey = new LinkedHashMap<>(4);
       }
-      bytes += weight(answer) - weight(byKey.put(key.key(), answer));
+      count(key.key(), byKey.put(key.key(), answer), -1);
+      count(key.key(), answer, 1);
       while (byKey.size() > limits.get(Limit.CACHED_KEYS)) {
         evictKey(byKey, isHeld);
       }
@@ -181,7 +188,7 @@ final class Answers {
 
   private void evictKey(Map<String, Answer> keys, @Nullable Predicate<HoldRef> isHeld) {
     Map.Entry<String, Answer> oldest = keys.entrySet().iterator().next();
-    bytes -= weight(oldest.getValue());
+    count(oldest.getKey(), oldest.getValue(), -1);
     evicted(RequestId.of(oldest.getKey()), oldest.getValue(), isHeld);
     keys.remove(oldest.getKey());
   }
@@ -219,15 +226,18 @@ final class Answers {
     }
   }
 
-  private static long weight(@Nullable Answer answer) {
-    return answer == null ? 0 : Weight.of(answer.result());
+  private void count(@Nullable String key, @Nullable Answer answer, int sign) {
+    if (answer != null) {
+      bytes += sign * Weight.of(answer.result());
+      textBytes += sign * (Weight.ofNames(answer.result()) + (key == null ? 0 : Weight.ofKey(key)));
+    }
   }
 
   private void putSequence(long number, Answer answer) {
     int found = find(number);
-    bytes += weight(answer);
+    count(null, answer, 1);
     if (found >= 0) {
-      bytes -= weight(answers[found]);
+      count(null, answers[found], -1);
       answers[found] = answer;
       return;
     }
@@ -260,7 +270,7 @@ final class Answers {
   }
 
   private void dropFirst() {
-    bytes -= weight(answers[from]);
+    count(null, answers[from], -1);
     answers[from] = null;
     from = --size == 0 ? 0 : from + 1;
     if (sequences.length > RECENT && size < sequences.length / 8) {

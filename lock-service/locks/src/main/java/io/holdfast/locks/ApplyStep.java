@@ -72,7 +72,7 @@ final class ApplyStep {
     long max = state.limits.get(Limit.STATE_BYTES);
     long before = state.chargedBytes();
     // Responses give way too, so they do not displace all idle locks.
-    long responses = Math.min(state.bytes - before, max / 2);
+    long responses = Math.min(state.totalBytes() - before, max / 2);
     int left =
         Feature.EVICTION_BY_BYTES.isIn(state.level)
             ? State.FORGET_PER_LOCK_MAX * Math.max(1, needed.length)

@@ -148,7 +148,7 @@ public sealed interface CommandResult {
    * @param attempt null if the request named no period
    */
   record Granted(LockName lock, FencingToken token, long index, @Nullable Attempt attempt)
-      implements CommandResult {
+      implements CommandResult, NamesLock {
     public Granted(LockName lock, FencingToken token, long index) {
       this(lock, token, index, null);
     }
@@ -194,7 +194,7 @@ public sealed interface CommandResult {
    * @param waiterCount the number of requests that wait before it
    */
   record Busy(LockName lock, List<Holder> holders, int holderCount, int waiterCount)
-      implements CommandResult {
+      implements CommandResult, NamesLock {
     public Busy {
       holders = List.copyOf(holders);
     }
@@ -206,7 +206,7 @@ public sealed interface CommandResult {
   }
 
   /** The request named a period, and was not granted it. */
-  record Skipped(LockName lock, Skip skip) implements CommandResult {
+  record Skipped(LockName lock, Skip skip) implements CommandResult, NamesLock {
     @Override
     public Kind kind() {
       return Kind.SKIPPED;
@@ -283,7 +283,7 @@ public sealed interface CommandResult {
   }
 
   /** The lock was released. */
-  record Released(LockName lock, FencingToken token) implements CommandResult {
+  record Released(LockName lock, FencingToken token) implements CommandResult, NamesLock {
     @Override
     public Kind kind() {
       return Kind.RELEASED;
@@ -299,7 +299,7 @@ public sealed interface CommandResult {
   }
 
   /** The value is set. */
-  record Published(LockName lock, FencingToken token) implements CommandResult {
+  record Published(LockName lock, FencingToken token) implements CommandResult, NamesLock {
     @Override
     public Kind kind() {
       return Kind.PUBLISHED;
@@ -407,7 +407,7 @@ public sealed interface CommandResult {
    * @param holders the first {@link #HOLDERS_MAX} of them
    */
   record NotHolder(LockName lock, FencingToken token, List<Holder> holders, int holderCount)
-      implements Refusal {
+      implements Refusal, NamesLock {
     public NotHolder {
       holders = List.copyOf(holders);
     }
@@ -430,7 +430,8 @@ public sealed interface CommandResult {
   }
 
   /** The semaphore has another limit than the request says. */
-  record LimitMismatch(LockName lock, int limitInForce, int limitAsked) implements Refusal {
+  record LimitMismatch(LockName lock, int limitInForce, int limitAsked)
+      implements Refusal, NamesLock {
     @Override
     public Why why() {
       return Why.LIMIT_MISMATCH;
@@ -438,7 +439,7 @@ public sealed interface CommandResult {
   }
 
   /** The lock is of the other kind. */
-  record KindMismatch(LockName lock, LockKind kindInForce) implements Refusal {
+  record KindMismatch(LockName lock, LockKind kindInForce) implements Refusal, NamesLock {
     @Override
     public Why why() {
       return Why.KIND_MISMATCH;
@@ -449,7 +450,8 @@ public sealed interface CommandResult {
    * The owner holds the lock already in another way than it asks for or needs; it must release it
    * first.
    */
-  record HeldOtherwise(LockName lock, FencingToken token, AcquireMode held) implements Refusal {
+  record HeldOtherwise(LockName lock, FencingToken token, AcquireMode held)
+      implements Refusal, NamesLock {
     @Override
     public Why why() {
       return Why.HELD_OTHERWISE;

@@ -82,9 +82,10 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
 
   private CommandResult apply(EntryId id, Command command, long wallMillis) {
     step.begin(id.index(), wallMillis);
-    long bytesBefore = state.bytes;
+    // With the texts at any level, so that the entry which enables level 10 adds nothing.
+    long bytesBefore = state.bytes + state.responses.textBytes();
     CommandResult result = run(id, command);
-    state.evictResponses(state.bytes - bytesBefore);
+    state.evictResponses(state.totalBytes() - bytesBefore);
     state.finishStep();
     return result;
   }
@@ -550,7 +551,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
         state.holdCount,
         state.waitCount,
         state.tokenFloor,
-        state.bytes);
+        state.totalBytes());
   }
 
   /**

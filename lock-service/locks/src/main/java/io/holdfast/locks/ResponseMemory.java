@@ -44,6 +44,7 @@ final class ResponseMemory {
           Comparator.comparingLong((Client it) -> -it.units).thenComparing(it -> it.name));
   private long units;
   private long bytes;
+  private long textBytes;
 
   /** The part of a session's {@link Weight} that is due to finished work. */
   static long bytesOf(SessionRecord session) {
@@ -55,14 +56,19 @@ final class ResponseMemory {
     return bytes;
   }
 
-  /** How much of that can be evicted, at most. */
+  /** The sum of {@link Answers#textBytes}. */
+  long textBytes() {
+    return textBytes;
+  }
+
+  /** How much of both can be evicted, at most. */
   long spareBytes() {
     return units * UNIT_BYTES;
   }
 
   /** Call it after every change of a session's responses or lost holds. */
   void update(SessionRecord session) {
-    count(session, bytesOf(session));
+    count(session, bytesOf(session), session.answers.textBytes());
     Answers.Spare spare = session.answers.spare();
     long size = spare == Answers.Spare.NOTHING ? 0 : 1 + session.answers.spareBytes() / UNIT_BYTES;
     if (spare != session.rank.spare() || size != session.rank.units()) {
@@ -71,7 +77,7 @@ final class ResponseMemory {
   }
 
   void remove(SessionRecord session) {
-    count(session, 0);
+    count(session, 0, 0);
     if (session.rank.units() > 0) {
       rank(session, Rank.NONE);
     }
@@ -82,7 +88,9 @@ final class ResponseMemory {
     return spareBytes() > limitBytes / RESERVE_PARTS ? largestFirst.first().sessions.first() : null;
   }
 
-  private void count(SessionRecord session, long finishedBytes) {
+  private void count(SessionRecord session, long finishedBytes, long texts) {
+    textBytes += texts - session.textBytes;
+    session.textBytes = texts;
     long more = finishedBytes - session.finishedBytes;
     session.finishedBytes = finishedBytes;
     bytes += more;

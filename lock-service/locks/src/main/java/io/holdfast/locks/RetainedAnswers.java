@@ -39,6 +39,7 @@ final class RetainedAnswers {
 
   private long grantBytes;
   private long generatedBytes;
+  private long textBytes;
 
   /** Whether the key has the form that peers give to a request without an id. */
   static boolean isGenerated(RequestId id) {
@@ -59,6 +60,10 @@ final class RetainedAnswers {
 
   long spareBytes() {
     return generatedBytes + Weight.ofForgottenKeys(spareKeys());
+  }
+
+  long textBytes() {
+    return textBytes;
   }
 
   int spareKeys() {
@@ -134,11 +139,18 @@ final class RetainedAnswers {
 
   /** Only the peer that generated a key repeats it, and soon; so a plain window is enough. */
   void putGenerated(RequestId id, Answer answer, long max) {
-    Answer before = generated.put(id, answer);
-    generatedBytes +=
-        Weight.of(answer.result()) - (before == null ? 0 : Weight.of(before.result()));
+    countGenerated(id, generated.put(id, answer), -1);
+    countGenerated(id, answer, 1);
     while (generated.size() > max) {
       dropGenerated();
+    }
+  }
+
+  private void countGenerated(RequestId id, @Nullable Answer answer, int sign) {
+    if (answer != null) {
+      generatedBytes += sign * Weight.of(answer.result());
+      textBytes +=
+          sign * (Weight.ofNames(answer.result()) + Weight.ofKey(((RequestId.Key) id).key()));
     }
   }
 
@@ -148,7 +160,7 @@ final class RetainedAnswers {
 
   void dropGenerated() {
     Map.Entry<RequestId, Answer> oldest = generated.entrySet().iterator().next();
-    generatedBytes -= Weight.of(oldest.getValue().result());
+    countGenerated(oldest.getKey(), oldest.getValue(), -1);
     generated.remove(oldest.getKey());
   }
 

@@ -48,6 +48,8 @@ final class SessionRecord {
   /** As {@link ResponseMemory} has counted it. */
   long finishedBytes;
 
+  long textBytes;
+
   ResponseMemory.Rank rank = ResponseMemory.Rank.NONE;
 
   SessionRecord(long id, long ttlMillis, NonceKey nonce, String metadata) {

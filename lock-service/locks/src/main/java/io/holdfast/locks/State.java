@@ -153,6 +153,11 @@ final class State {
     return Feature.RESPONSE_EVICTION.isIn(level);
   }
 
+  /** The size of the whole state. */
+  long totalBytes() {
+    return evictsResponses() ? bytes + responses.textBytes() : bytes;
+  }
+
   /** The bytes for which new work can be refused. */
   long chargedBytes() {
     return evictsResponses() ? bytes - responses.bytes() : bytes;
@@ -167,7 +172,7 @@ final class State {
   void evictResponses(long addedBytes) {
     long max = limits.get(Limit.STATE_BYTES);
     long left = EXTRA_EVICTIONS + Math.max(0, addedBytes) / Weight.ofForgottenKeys(1);
-    for (; bytes > max && left > 0 && evictsResponses(); left--) {
+    for (; totalBytes() > max && left > 0 && evictsResponses(); left--) {
       SessionRecord victim = responses.victim(max);
       if (victim == null) {
         return;
@@ -185,8 +190,10 @@ final class State {
    */
   CommandResult.@Nullable LimitExceeded refusalOfMoreMinimums() {
     long max = limits.get(Limit.STATE_BYTES);
-    return evictsResponses() && bytes - responses.spareBytes() > 2 * max && chargedBytes() <= max
-        ? refusal(Limit.STATE_BYTES, bytes)
+    return evictsResponses()
+            && totalBytes() - responses.spareBytes() > 2 * max
+            && chargedBytes() <= max
+        ? refusal(Limit.STATE_BYTES, totalBytes())
         : null;
   }
 

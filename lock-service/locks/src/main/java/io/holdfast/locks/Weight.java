@@ -158,6 +158,25 @@ final class Weight {
     return ANSWER;
   }
 
+  /**
+   * What the lock names in an answer add to its weight from feature level 10 on. Like {@link
+   * #ofKey}, it counts only for eviction.
+   */
+  static long ofNames(CommandResult answer) {
+    if (answer instanceof CommandResult.GrantedAll all) {
+      return all.grants().stream().mapToLong(Weight::ofNames).sum();
+    }
+    if (answer instanceof CommandResult.Deadlock deadlock) {
+      return deadlock.cycle().stream().mapToLong(link -> 2L * link.lock().value().length()).sum();
+    }
+    return answer instanceof NamesLock named ? 2L * named.lock().value().length() : 0;
+  }
+
+  /** The text id of an answer, with its entry in a map. */
+  static long ofKey(String key) {
+    return TEXT + text(key);
+  }
+
   private static long holders(List<Holder> holders) {
     long bytes = 0;
     for (Holder holder : holders) {

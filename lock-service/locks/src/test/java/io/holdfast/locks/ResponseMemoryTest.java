@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -180,6 +181,21 @@ class ResponseMemoryTest {
         return held;
       }
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void longNamesInResponsesCountTowardsTheSizeOfTheState(Form form) {
+    Replica replica = new Replica("app", form);
+    LockName name = LockName.of("x".repeat(400));
+    for (int number = 2; number < 202; number++) {
+      on.apply(new Command.Release(replica.request(number), name, "o", new FencingToken(1)));
+    }
+    assertThat(bytes()).isGreaterThan(200 * 800);
+
+    on.close(replica.session);
+
+    assertThat(bytes()).isLessThan(400);
   }
 
   @Test

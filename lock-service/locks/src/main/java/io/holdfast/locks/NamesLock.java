@@ -1,0 +1,6 @@
+package io.holdfast.locks;
+
+/** A result that refers to one lock, and so keeps its name in memory. */
+interface NamesLock {
+  LockName lock();
+}
