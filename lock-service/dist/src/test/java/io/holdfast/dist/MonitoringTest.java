@@ -136,6 +136,7 @@ class MonitoringTest {
       try (HoldfastClient client = connect(plan)) {
         new JobAlerts(cluster, client, prometheus, alerts).fireAndClear();
       }
+      fillAShare(plan, alerts);
       faultsOfClients(plan, alerts);
       List<Thread> clients =
           Stream.generate(() -> new Thread(() -> load(plan, over), "client")).limit(2).toList();
@@ -153,6 +154,22 @@ class MonitoringTest {
       damageWithoutAQuorum(cluster, alerts);
       return alerts.seen();
     }
+  }
+
+  private static void fillAShare(ClusterPlan plan, QuickAlerts alerts) throws Exception {
+    alerts.awaitSilence("LimitNearlyReached");
+    try (HoldfastClient client = connect(plan)) {
+      for (int held = 0; held < JobAlerts.LOCKS_MAX / 2; held++) {
+        assertThat(client.lock("share/" + held).tryAcquire(Waits.TIMEOUT)).isPresent();
+      }
+      alerts.fires("LimitNearlyReached");
+      alerts.firesOnlyDuring(
+          "LimitExceeded",
+          () -> call(plan, "/v1/locks/one-more/acquire", HttpApi.object().put("ttlMillis", 1_000)));
+    }
+    alerts.clears("LimitNearlyReached");
+    assertThat(Files.readString(plan.peer(1).logFile()))
+        .contains("of its share of the limit on locks", "refused with limit-exceeded (locks)");
   }
 
   private static void faultsOfClients(ClusterPlan plan, QuickAlerts alerts) {

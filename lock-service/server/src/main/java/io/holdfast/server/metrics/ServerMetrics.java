@@ -60,6 +60,8 @@ public final class ServerMetrics implements AutoCloseable {
   static final String HEALINGS = "Damaged stores that were set aside and replaced by an empty one";
   static final String REPAIRS = "Times that damaged files were replaced from memory";
   static final String SCRUBS = "Completed rereads of the stored files";
+  static final String CONNECTIONS_USED =
+      "Use of the connection limit, or of the fullest share of it if that is higher";
   static final String CLIENT_CERTIFICATE =
       "Unix time at which a certificate or CA of the client port expires; 0 without TLS";
   static final String PEER_CERTIFICATE =
@@ -133,7 +135,7 @@ public final class ServerMetrics implements AutoCloseable {
     measure("gateway.connections", "Client connections open now", metrics::connections);
     measure(
         "gateway.connections.used.percent",
-        "Use of the connection limit, or of the fullest share of it if that is higher",
+        CONNECTIONS_USED,
         () -> metrics.connectionsInUse().orFuller(metrics.largestShareOfConnections()).percent());
     measure(
         "gateway.connections.waiting",

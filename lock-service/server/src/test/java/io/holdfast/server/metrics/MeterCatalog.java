@@ -41,6 +41,7 @@ final class MeterCatalog {
       families.add(counter("gateway", counter.metricName(), counter.description()));
     }
     families.add(gauge("gateway", "connections", "Client connections open now"));
+    families.add(gauge("gateway", "connections.used.percent", ServerMetrics.CONNECTIONS_USED));
     families.add(
         gauge("gateway", "connections.waiting", "New connections that wait for admission"));
     families.add(gauge("gateway", "requests.in.flight", "Requests accepted and not yet answered"));
