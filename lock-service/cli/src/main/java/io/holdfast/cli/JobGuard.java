@@ -50,9 +50,9 @@ final class JobGuard {
    * <p>A process in the command's session is work, and one whose session still has its leader is a
    * daemon. A session without a leader is left by a double fork, but also by {@code su -c}. There,
    * a process is work if it has passed a login and has not detached: it holds the job's output, or
-   * drains a pipe whose writer has ended. {@code su -} removes both marks, so a new process in such
-   * a session that holds the job's output is reported as a stray. It may be another job's, and is
-   * not signalled.
+   * drains a pipe whose writer has ended, and is not under {@code nohup}. {@code su -} removes both
+   * marks, so a new process in such a session that holds the job's output is reported as a stray.
+   * It may be another job's, and is not signalled.
    */
   private static final String SCRIPT =
       """
@@ -102,11 +102,13 @@ final class JobGuard {
         grep -qE "$marks" "/proc/$process/limits"
         [ $? = 1 ] || tr '\\0' '\\n' <"/proc/$process/environ" | grep ^LOGNAME= | grep -qvxF "LOGNAME=$LOGNAME"
       }
+      nohup_in() { grep -q '^SigIgn:.*[13579bdf]$' "/proc/$1/status"; }
+      detached() { { nohup_in "$process" && ! nohup_in $PPID; } || ! { holds_output || drains; }; }
       classify() { # One process with work decides, so the others need not delay the signal.
         kind=UNKNOWN
         case $found$named in *" $session "*) kind=DAEMON ;; esac
         if [ "$session" = "$home" ] ||
-          { [ $kind = UNKNOWN ] && [ ! "$works" ] && { holds_output || drains; } && logged_in; }; then
+          { [ $kind = UNKNOWN ] && [ ! "$works" ] && ! detached && logged_in; }; then
           kind=WORK works=yes
         fi
       }

@@ -254,6 +254,7 @@ class OnceTest {
     "su nobody -s /bin/bash,      setsid -f sleep 600,                    0,  false",
     "su nobody -s /bin/bash,      sleep 600 &>/dev/null &,                0,  true",
     "su nobody -s /bin/bash,      (sleep 600 | cat) &>/dev/null &,        0,  true",
+    "su nobody -s /bin/bash,      nohup sleep 600 &,                      0,  true",
     "setsid -w bash,              sleep 600 &,                            0,  true"
   })
   void workUnderSuFailsAndWhatMayBeADaemonDoesNot(
