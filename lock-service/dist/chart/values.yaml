@@ -42,7 +42,8 @@ uncheckedRevision: 0
 resources:
   requests:
     cpu: 250m
-    memory: 512Mi
+    # For the default heap, once free locks have filled the state. A lower limit lowers the request too.
+    memory: 768Mi
   limits:
     memory: 1Gi
 

@@ -40,3 +40,23 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
   {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* The bytes of a quantity such as 512Mi, 0.5G or 6e8. */}}
+{{- define "holdfast.bytes" -}}
+{{- $unit := regexFind "[a-zA-Z]*$" (toString .) }}
+{{- $units := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "E" 1e18 "Ki" 0x1p10 "Mi" 0x1p20 "Gi" 0x1p30 "Ti" 0x1p40 "Pi" 0x1p50 "Ei" 0x1p60 }}
+{{- mulf (trimSuffix $unit (toString .)) (get $units $unit) }}
+{{- end }}
+
+{{/* Kubernetes refuses a request above the limit, and a user may have set only the limit. */}}
+{{- define "holdfast.resources" -}}
+{{- $resources := deepCopy (.Values.resources | default dict) }}
+{{- $request := get ($resources.requests | default dict) "memory" }}
+{{- $limit := get ($resources.limits | default dict) "memory" }}
+{{- if and $request $limit }}
+  {{- if gt (include "holdfast.bytes" $request | float64) (include "holdfast.bytes" $limit | float64) }}
+    {{- $_ := set $resources.requests "memory" $limit }}
+  {{- end }}
+{{- end }}
+{{- toYaml $resources }}
+{{- end }}

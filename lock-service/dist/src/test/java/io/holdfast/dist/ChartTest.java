@@ -145,6 +145,23 @@ class ChartTest {
     return set.getSpec().getTemplate().getSpec().getContainers().get(0);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "1Gi, 768Mi",
+    "null, 768Mi",
+    "512Mi, 512Mi",
+    "0.5Gi, 0.5Gi",
+    "800M, 800M",
+    "600000000, 600000000"
+  })
+  void aPeerRequestsTheMemoryOfAFullStateWithinItsLimit(String limit, String request)
+      throws IOException {
+    Container peer =
+        peer(objects(template(CHART, "shop", "locks").set("resources.limits.memory", limit)));
+
+    assertThat(peer.getResources().getRequests().get("memory")).hasToString(request);
+  }
+
   @Test
   void helmFindsNothingToMend() {
     LintResult result = new Helm(CHART).lint().strict().quiet().call();

@@ -60,10 +60,51 @@ class LauncherTest {
     for (String command : List.of("server", "dev", "status", "check", "simulate")) {
       assertThat(seenByJava(variable + "=-XX:+UseG1GC sh $0 " + command, "$*"))
           .contains(" -cp ")
-          .doesNotContain("UseSerialGC", "-Xmn");
+          .doesNotContain("UseSerialGC", "-Xmn", "NewSize");
       assertThat(seenByJava(variable + "=-XX:+UseGCOverheadLimit sh $0 " + command, "$*"))
-          .contains("-XX:+UseSerialGC");
+          .contains(command.equals("server") ? "-XX:+UseG1GC" : "-XX:+UseSerialGC");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "HOLDFAST_JAVA_OPTS, '', G1",
+    "HOLDFAST_JAVA_OPTS, -XX:ActiveProcessorCount=1, G1",
+    "HOLDFAST_JAVA_OPTS, -Xmx3g, G1",
+    "HOLDFAST_JAVA_OPTS, -Xmx129m, G1",
+    "HOLDFAST_JAVA_OPTS, -Xmn100m, G1",
+    "HOLDFAST_JAVA_OPTS, -Xmx128m, Serial",
+    "HOLDFAST_JAVA_OPTS, -XX:+UseSerialGC, Serial",
+    "HOLDFAST_JAVA_OPTS, -XX:-UseG1GC, Serial",
+    "HOLDFAST_JAVA_OPTS, @serial, Serial",
+    "JAVA_TOOL_OPTIONS, -XX:VMOptionsFile=serial, Serial",
+    "JAVA_TOOL_OPTIONS, -XX:+UseSerialGC, Serial",
+    "JAVA_TOOL_OPTIONS, -XX:+UseParallelGC, Parallel",
+    "JAVA_TOOL_OPTIONS, -Xms1g -Xmx1g, G1",
+    "JAVA_TOOL_OPTIONS, -Xms1g -Xmx1g -XX:+UseG1GC, G1"
+  })
+  void javaAcceptsAPeersOptionsBesideThoseOfItsOperator(
+      String variable, String own, String collector) throws IOException {
+    Files.writeString(home.resolve("serial"), "-XX:+UseSerialGC\n");
+    Files.writeString(
+        home.resolve("runtime/bin/java"),
+        "#!/bin/sh\nall=$*\nexec '%s/bin/java' ${all%%%% -cp *} -Xlog:gc -version\n"
+            .formatted(System.getProperty("java.home")));
+    ProcessBuilder builder = new ProcessBuilder("sh", "bin/holdfast", "server");
+    builder.directory(home.toFile()).redirectErrorStream(true).environment().put(variable, own);
+
+    assertThat(builder.start().getInputStream())
+        .asString(StandardCharsets.UTF_8)
+        .contains("Using " + collector, "Runtime Environment")
+        .doesNotContainIgnoringCase("warning");
+  }
+
+  @Test
+  void localPeersUseG1AlthoughTheirCommandDoesNot() throws IOException {
+    assertThat(String.join(" ", options("dev", "")).split("-Dholdfast.peer-options=", -1))
+        .satisfiesExactly(
+            command -> assertThat(command).contains("UseSerialGC").doesNotContain("G1"),
+            peers -> assertThat(peers).contains("UseG1GC").doesNotContain("Serial"));
   }
 
   @Test
