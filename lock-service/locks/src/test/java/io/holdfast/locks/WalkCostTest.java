@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class WalkCostTest {
   private static final int SIZE = 1_000;
+  private static final List<Change> CHANGES = List.of(Change.values());
 
   /** What happens to a run of neighbouring records during a snapshot. */
   enum Change {
@@ -108,7 +109,7 @@ class WalkCostTest {
         IntStream.range(size / 4, size * 2 / 3).forEach(at -> change(change, at));
         for (byte[] piece = {}; piece != null; steps.accept(Steps.count)) {
           pieces.add(piece);
-          change(Change.values()[random.nextInt(Change.values().length)], random.nextInt(size));
+          change(CHANGES.get(random.nextInt(CHANGES.size())), random.nextInt(size));
           Steps.count = 0;
           piece = view.nextChunk(1_024);
         }
