@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class UpgradeIT {
   private static final Release FIRST = new Release("c5b9ff6");
-  static final Release LAST = new Release("ebe6e567");
+  static final Release LAST = new Release("6c809d10");
+  private static final List<String> WITH_PERIODS = List.of("ebe6e567", LAST.name());
   private static final List<String> WITHOUT_CACHING = List.of(FIRST.name(), "7f447fb1");
 
   @TempDir private Path folder;
@@ -90,7 +91,7 @@ class UpgradeIT {
       peers.get(0).lead();
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(1);
       assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(2);
-      boolean hasPeriods = release.equals(LAST);
+      boolean hasPeriods = WITH_PERIODS.contains(release.name());
       if (hasPeriods) {
         runJob(1);
       }
@@ -122,16 +123,24 @@ class UpgradeIT {
     }
   }
 
-  /** Sends the fields of level 9 to the first peer, which is upgraded, whoever leads. */
+  /** Sends the fields of levels 9 and 10 to the first peer, which is upgraded, whoever leads. */
   private void runJob(int day) throws Exception {
     Peer peer = peers.get(0);
     String acquire =
-        "{'ttlMillis':600000,'cron':'@daily','zone':'UTC','confirmsStart':true,"
+        "{'ttlMillis':600000,'cron':'@daily','zone':'UTC','confirmsEveryStart':true,"
             + "'requestId':'day-%d','at':'2025-06-0%<dT00:00:05Z'}";
     Callable<Peer.Answer> ask = () -> peer.post("/v1/locks/job/acquire", acquire.formatted(day));
     peer.await("the period is granted", () -> ask.call().status() == 200);
     var grant = ask.call().json();
     assertThat(grant.path("period").asText()).isEqualTo("2025-06-0%dT00:00:00Z", day);
+    assertThat(grant.path("unconfirmed").asBoolean())
+        .as("only after the upgrade")
+        .isEqualTo(day > 2);
+    if (day > 2) {
+      String start =
+          "{'session':%s,'token':%s}".formatted(grant.get("session"), grant.get("token"));
+      peer.await("it starts", () -> peer.post("/v1/locks/job/start", start).status() == 200);
+    }
     String release =
         "{'session':%s,'token':%s,'requestId':'end','outcome':'succeeded','exitCode':0}"
             .formatted(grant.get("session"), grant.get("token"));
@@ -143,8 +152,8 @@ class UpgradeIT {
   private void assertJobGainsItsHistory() throws Exception {
     Peer peer = peers.get(0);
     peer.await(
-        "level 9 is in force",
-        () -> peer.get("/v1/cluster").json().path("enabledLevel").asInt() >= 9);
+        "level 10 is in force",
+        () -> peer.get("/v1/cluster").json().path("enabledLevel").asInt() >= 10);
     runJob(3);
     runJob(5);
     assertThat(

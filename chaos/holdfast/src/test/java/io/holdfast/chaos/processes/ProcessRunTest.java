@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ProcessRunTest {
   /** The last release of an earlier feature level, which must refuse upgraded data. */
-  private static final String FORMER_RELEASE = "ebe6e567";
+  private static final String FORMER_RELEASE = "6c809d10";
 
   private static final Progress SILENT =
       new Progress() {
