@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -115,6 +117,7 @@ class ResponseMemoryTest {
   }
 
   @Tag("nightly")
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   @ParameterizedTest
   @EnumSource(names = {"NUMBER", "MIXED"})
   void twoThousandStandbysTakeFifteenHundredLocksEachOnDefaultLimits(Form form) {

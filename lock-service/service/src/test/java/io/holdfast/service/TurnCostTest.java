@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.fixtures.Steps;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The longest turn of the event loop takes no more steps in a state of ten times the size. */
 @Tag("slow")
@@ -19,6 +21,7 @@ class TurnCostTest {
   /** Rankings, lists of jobs and the gauges stop at 20,000 records. */
   @Test
   @Tag("nightly")
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void neitherDoTheWalksThatStopAtAFixedCount() throws ReflectiveOperationException {
     compare(StateWalks.Capped.class, 20_000);
   }
