@@ -108,6 +108,7 @@ jobs:
           - nightly-upgrade
           - nightly-deployment
           - nightly-peers
+          - nightly-ageing
           - nightly-storage
           - nightly-sweeps
           - nightly-interleavings

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
       "",
       "Outside the part 'zones', every system runs three members and one client process on this"
           + " machine, with the same"
-          + " JVM, heap limit and collector. Each round loads one system at a time while the others idle. A client is"
+          + " JVM and heap limit. Each round loads one system at a time while the others idle. A client is"
           + " a thread that acquires and releases a lock in a loop. Overlapping grants fail the"
           + " run. The parts 'cold-arrivals', 'arrivals' and 'restart' instead make acquires due at"
           + " a fixed rate, and measure each from its due time.",

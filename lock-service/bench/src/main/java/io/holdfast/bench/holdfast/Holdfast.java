@@ -47,6 +47,7 @@ public final class Holdfast implements LockSystem {
 
   private final LocalCluster cluster;
   private final Optional<ServerCertificate> tls;
+  private final AdminClient anyPeer;
   private final DelayProxy proxy = new DelayProxy();
   private final HeldLocks heldLocks = new HeldLocks();
   private boolean isInZones;
@@ -67,6 +68,7 @@ public final class Holdfast implements LockSystem {
     ClusterPlan plan = ClusterPlan.onFreePorts("compare", directory, peers).with(settings);
     this.cluster =
         LocalCluster.launchedBy(Path.of(System.getProperty("holdfast.launcher")), plan, jvmOptions);
+    this.anyPeer = admin(plan.clientAddresses(), PATIENCE);
   }
 
   /** Starts three peers with the default settings. */
@@ -139,15 +141,24 @@ public final class Holdfast implements LockSystem {
   public static final class BurstsWithTls implements LockSystem.Factory {
     @Override
     public LockSystem start(Path directory) throws Exception {
-      ServerCertificate own = ServerCertificate.create(directory);
-      List<String> settings =
-          List.of(
-              NO_SHARES,
-              "tls.enabled = true",
-              "tls.certificate-file = " + own.certificate(),
-              "tls.key-file = " + own.key());
-      return new Holdfast(directory, MEMBERS, settings, List.of(), Optional.of(own)).started();
+      return startWithTls(directory, List.of(NO_SHARES), ServerCertificate.create(directory));
     }
+  }
+
+  /** Starts three peers with further settings and JVM options. */
+  public static Holdfast startWith(Path directory, List<String> settings, List<String> jvmOptions)
+      throws IOException, InterruptedException {
+    return new Holdfast(directory, MEMBERS, settings, jvmOptions).started();
+  }
+
+  /** Starts three peers with further settings, which serve their clients over TLS. */
+  public static Holdfast startWithTls(Path directory, List<String> more, ServerCertificate own)
+      throws IOException, InterruptedException {
+    List<String> settings = new ArrayList<>(more);
+    settings.add("tls.enabled = true");
+    settings.add("tls.certificate-file = " + own.certificate());
+    settings.add("tls.key-file = " + own.key());
+    return new Holdfast(directory, MEMBERS, settings, List.of(), Optional.of(own)).started();
   }
 
   private static Holdfast delayed(Path directory, String... more)
@@ -180,17 +191,57 @@ public final class Holdfast implements LockSystem {
     return cluster.plan().clientAddresses();
   }
 
+  /** The process of a running member, counted from 0. */
+  public PeerProcess process(int member) {
+    return cluster
+        .peer(member + 1)
+        .orElseThrow(() -> new IllegalStateException("peer " + (member + 1) + " has ended"));
+  }
+
+  /** A client of one member's HTTP API. */
+  public AdminClient admin(int member) {
+    return anyPeer.at(anyPeer.endpoints().get(member));
+  }
+
+  /** The sum of a member's series of this name. */
+  public long metric(int member, String name) throws InterruptedException {
+    return (long) admin(member).metrics().orElseThrow().sum(name).orElseThrow();
+  }
+
+  /** A Java client with default settings, which logs nothing. */
+  public ClientBuilder clientBuilder() {
+    return clientBuilder(clientAddresses());
+  }
+
+  private ClientBuilder clientBuilder(List<String> addresses) {
+    ClientBuilder builder =
+        HoldfastClient.builder()
+            .endpoints(addresses.toArray(new String[0]))
+            .listener(new ClientListener() {});
+    tls.ifPresent(it -> builder.tlsFiles(it.certificate()));
+    return builder;
+  }
+
   private AdminClient admin(List<String> addresses, Duration timeout) {
-    if (tls.isEmpty()) {
-      return AdminClient.plain(addresses, timeout);
-    }
+    return new AdminClient(http(addresses, timeout));
+  }
+
+  private URI endpoint(String address) {
+    return URI.create((tls.isEmpty() ? "http://" : "https://") + address);
+  }
+
+  private HttpApi http(List<String> addresses, Duration timeout) {
+    List<URI> endpoints = addresses.stream().map(this::endpoint).toList();
+    return new HttpApi(endpoints, timeout, null, tls.map(Holdfast::trusting));
+  }
+
+  private static SSLContext trusting(ServerCertificate certificate) {
     try {
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(tls.get().open());
+      trust.init(certificate.open());
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, trust.getTrustManagers(), null);
-      List<URI> endpoints = addresses.stream().map(it -> URI.create("https://" + it)).toList();
-      return new AdminClient(new HttpApi(endpoints, timeout, null, Optional.of(context)));
+      return context;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("the peers' certificate cannot be read", e);
     }
@@ -226,21 +277,15 @@ public final class Holdfast implements LockSystem {
 
   @Override
   public void runOnNewClient(String lock, Duration wait, Job job) throws InterruptedException {
-    ClientBuilder builder =
-        HoldfastClient.builder()
-            .endpoints(clientAddresses().toArray(new String[0]))
-            .listener(new ClientListener() {});
-    tls.ifPresent(it -> builder.tlsFiles(it.certificate()));
-    try (HoldfastClient client = builder.build()) {
+    try (HoldfastClient client = clientBuilder().build()) {
       client.lock(lock).run(wait, lease -> job.run());
     }
   }
 
   @Override
   public long term() throws InterruptedException {
-    AdminClient admin = admin(clientAddresses(), PATIENCE);
-    Members.await("a leader", () -> admin.cluster().reply().leader() != null);
-    return admin.cluster().reply().term();
+    Members.await("a leader", () -> anyPeer.cluster().reply().leader() != null);
+    return anyPeer.cluster().reply().term();
   }
 
   @Override
@@ -267,8 +312,8 @@ public final class Holdfast implements LockSystem {
   @Override
   public void restart(int member) throws IOException, InterruptedException {
     PeerProcess peer = cluster.start(member + 1);
-    URI endpoint = URI.create("http://" + peer.plan().clientAddress());
-    HttpApi http = new HttpApi(List.of(endpoint), PROBE_TIMEOUT, null, Optional.empty());
+    URI endpoint = endpoint(peer.plan().clientAddress());
+    HttpApi http = http(List.of(peer.plan().clientAddress()), PROBE_TIMEOUT);
     peer.await(
         "the next peer may stop",
         PATIENCE,
@@ -291,19 +336,14 @@ public final class Holdfast implements LockSystem {
     proxy.close();
   }
 
-  private static final class HoldfastClients implements Clients {
+  private final class HoldfastClients implements Clients {
     private final List<HoldfastClient> connections = new ArrayList<>();
 
     HoldfastClients(List<String> addresses, int count) {
       for (int i = 0; i < count; i++) {
         List<String> turned = new ArrayList<>(addresses);
         Collections.rotate(turned, i);
-        connections.add(
-            HoldfastClient.builder()
-                .endpoints(turned.toArray(new String[0]))
-                .sessionTtl(SESSION_TTL)
-                .listener(new ClientListener() {})
-                .build());
+        connections.add(clientBuilder(turned).sessionTtl(SESSION_TTL).build());
       }
     }
 

@@ -14,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Three peers as processes, and what they can be seen to use and to do. */
@@ -24,8 +22,6 @@ final class Cluster implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final Duration METRICS_TIMEOUT = Duration.ofSeconds(10);
-  private static final Pattern LONG_TURN = Pattern.compile("took (\\d+) ms");
-  private static final Pattern PAUSE = Pattern.compile("Pause .* (\\d+[.,]\\d+)ms");
 
   private final LocalCluster processes;
 
@@ -138,35 +134,16 @@ final class Cluster implements AutoCloseable {
 
   /** Bytes of live objects in the heap, after a full collection; stops the peer meanwhile. */
   long heapBytes(int peer) throws IOException, InterruptedException {
-    List<String> histogram = histogram(peer);
-    String[] total = histogram.get(histogram.size() - 1).trim().split("\\s+", -1);
-    return Long.parseLong(total[2]);
+    return new PeerUsage(process(peer)).heapBytes();
   }
 
   /** The largest classes of the heap, as {@code jcmd} shows them. */
   List<String> histogram(int peer) throws IOException, InterruptedException {
-    Process jcmd =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                Long.toString(process(peer).pid()),
-                "GC.class_histogram")
-            .redirectErrorStream(true)
-            .start();
-    List<String> lines;
-    try (Stream<String> read = jcmd.inputReader().lines()) {
-      lines = read.filter(line -> !line.isBlank()).toList();
-    }
-    jcmd.waitFor();
-    return lines;
+    return new PeerUsage(process(peer)).histogram();
   }
 
   long residentBytes(int peer) throws IOException {
-    for (String line : Files.readAllLines(Path.of("/proc/" + process(peer).pid() + "/status"))) {
-      if (line.startsWith("VmRSS:")) {
-        return Long.parseLong(line.replaceAll("\\D", "")) << 10;
-      }
-    }
-    throw new IOException("no VmRSS of peer " + peer);
+    return new PeerUsage(process(peer)).residentBytes();
   }
 
   /** Bytes of the files in a peer's data directory whose names begin so. */
@@ -211,12 +188,7 @@ final class Cluster implements AutoCloseable {
     for (int peer = 1; peer <= PEERS; peer++) {
       byte[] log = Files.readAllBytes(processes.plan().peer(peer).logFile());
       int from = (int) Math.min(log.length, since[peer - 1]);
-      Matcher turns = LONG_TURN.matcher(new String(log, from, log.length - from, "UTF-8"));
-      long worst = 0;
-      while (turns.find()) {
-        worst = Math.max(worst, Long.parseLong(turns.group(1)));
-      }
-      longest.add(worst);
+      longest.add(PeerLogs.longestTurnMillis(new String(log, from, log.length - from, "UTF-8")));
     }
     return longest;
   }
@@ -226,13 +198,7 @@ final class Cluster implements AutoCloseable {
     List<String> longest = new ArrayList<>();
     try (Stream<Path> logs = Files.list(processes.plan().directory())) {
       for (Path log : logs.filter(file -> file.toString().contains("gc-")).sorted().toList()) {
-        double worst = 0;
-        for (String line : ChildProcess.logLines(log)) {
-          Matcher pause = PAUSE.matcher(line);
-          if (pause.find() && !line.contains("Heap Inspection")) {
-            worst = Math.max(worst, Double.parseDouble(pause.group(1)));
-          }
-        }
+        double worst = PeerLogs.longestPauseMillis(String.join("\n", ChildProcess.logLines(log)));
         longest.add(String.format("%.0f ms", worst));
       }
     }

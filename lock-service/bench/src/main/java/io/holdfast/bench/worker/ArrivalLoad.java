@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each client has a lock of its own. A free client claims the next due time and sleeps until
  * then, so no dispatcher thread adds a hand-off to the latency.
  */
-final class ArrivalLoad implements AutoCloseable {
+public final class ArrivalLoad implements AutoCloseable {
   /** Gives every system the same due times. */
   private static final long SEED = 1;
 
@@ -49,7 +49,7 @@ final class ArrivalLoad implements AutoCloseable {
   record Outcome(Measured measured, long failedAcquires) {}
 
   /** Opens the clients. Each acquires once, so that no measurement includes opening a session. */
-  ArrivalLoad(LockSystem system, int count, String prefix) throws Exception {
+  public ArrivalLoad(LockSystem system, int count, String prefix) throws Exception {
     this.system = system;
     this.connections = system.open(count);
     this.threads = Executors.newFixedThreadPool(count);

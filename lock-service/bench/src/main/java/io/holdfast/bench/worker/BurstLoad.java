@@ -24,7 +24,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** One burst: hosts that start at one instant, as cron starts them, beside holders of leases. */
-final class BurstLoad implements AutoCloseable {
+public final class BurstLoad implements AutoCloseable {
   /** How long a host waits for its lock. */
   private static final Duration WAIT = Duration.ofMinutes(1);
 
@@ -36,7 +36,7 @@ final class BurstLoad implements AutoCloseable {
   private final Set<Integer> jobsRun = ConcurrentHashMap.newKeySet();
   private final Queue<Long> startNanos = new ConcurrentLinkedQueue<>();
 
-  BurstLoad(LockSystem system) {
+  public BurstLoad(LockSystem system) {
     this.system = system;
   }
 
@@ -46,7 +46,7 @@ final class BurstLoad implements AutoCloseable {
    * @param idle before the instant, while only the bystanders use the cluster
    * @param work how long each job holds its lock
    */
-  Burst measure(int hosts, Duration idle, Duration work) throws Exception {
+  public Burst measure(int hosts, Duration idle, Duration work) throws Exception {
     CountDownLatch over = new CountDownLatch(1);
     List<Future<Void>> bystanders = startBystanders(over);
     long term = system.term();

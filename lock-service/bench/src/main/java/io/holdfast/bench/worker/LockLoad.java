@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A closed loop on a thread for each client: acquire, release, again. The same for every system, by
  * the blocking calls an application would use.
  */
-final class LockLoad implements AutoCloseable {
+public final class LockLoad implements AutoCloseable {
   private static final long PAUSE_AFTER_ERROR_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long CHECKED_HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long CHECKED_MILLIS_MIN = 100;
@@ -37,7 +37,7 @@ final class LockLoad implements AutoCloseable {
    * @param locks number of locks they share
    * @param cached whether the clients cache their locks
    */
-  LockLoad(LockSystem system, int count, int locks, String prefix, boolean cached)
+  public LockLoad(LockSystem system, int count, int locks, String prefix, boolean cached)
       throws Exception {
     this.system = system;
     this.clients = system.open(count);
@@ -57,7 +57,7 @@ final class LockLoad implements AutoCloseable {
    * @param seconds that count
    * @param extra most seconds that are added to replace disturbed ones
    */
-  Measured measure(int warmUpSeconds, int seconds, int extra) throws Exception {
+  public Measured measure(int warmUpSeconds, int seconds, int extra) throws Exception {
     long halfMillis = TimeUnit.SECONDS.toMillis(warmUpSeconds) / 2;
     holdLocks(halfMillis);
     TimeUnit.MILLISECONDS.sleep(halfMillis);

@@ -24,9 +24,7 @@ public final class Members implements AutoCloseable {
   /** The address of every member. */
   public static final String HOST = "127.0.0.1";
 
-  /**
-   * The same for every member that is a Java virtual machine; Holdfast's launcher sets them too.
-   */
+  /** The same for every member that is a JVM, except those of Holdfast's launcher. */
   private static final List<String> JVM_OPTIONS =
       List.of("-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx512m");
 

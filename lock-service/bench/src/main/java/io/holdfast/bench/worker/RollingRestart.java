@@ -16,7 +16,7 @@ public record RollingRestart(
   public static final int PER_SECOND = 100;
 
   /** Restarts the followers and then the leader, each as soon as the previous one serves. */
-  static RollingRestart measure(LockSystem system, ArrivalLoad load) throws Exception {
+  public static RollingRestart measure(LockSystem system, ArrivalLoad load) throws Exception {
     int leader = system.leader();
     ArrivalLoad.Outcome outcome =
         load.measure(
