@@ -46,7 +46,12 @@ final class Repairs {
       boolean isLate =
           entry.outcome() == PeriodOutcome.PENDING
               && timing.isLate(entry.periodMillis(), timeline.nowMillis());
-      found = isLate || entry.outcome().isBad() ? entry : found;
+      // Its repair is refused, but an older period must not take its place.
+      boolean isLateRetry =
+          entry.outcome() == PeriodOutcome.RUNNING
+              && entry.attempts() > 1
+              && entry.periodMillis() + timing.graceMillis() <= timeline.nowMillis();
+      found = isLate || isLateRetry || entry.outcome().isBad() ? entry : found;
     }
     return found;
   }

@@ -192,6 +192,18 @@ class JobServiceTest {
   }
 
   @Test
+  void aRepairDuringTheRetryOfALatePeriodLeavesOlderPeriodsAlone() {
+    on.end(on.begin("job", on.cron(NIGHTLY)), 1);
+    on.now += DAY + HOUR;
+    on.end(on.begin("job", on.cron(NIGHTLY)), 1);
+    on.begin("job", on.cron(NIGHTLY));
+
+    Request repair = new Request.RepairJob("job", 0, null);
+    assertThat(on.client.call(Reply.Failed.class, repair).error()).isEqualTo(ErrorCode.IN_USE);
+    assertThat(outcomes()).containsExactly(PeriodOutcome.FAILED, PeriodOutcome.RUNNING);
+  }
+
+  @Test
   void aFilterPagesItsRowsAndCountsBeyondThem() {
     for (String name : List.of("a/Mail", "b/mail", "c/mail", "d/backup")) {
       on.end(on.begin(name, on.cron(NIGHTLY)), name.startsWith("b") ? 0 : 1);
