@@ -1,6 +1,7 @@
 package io.holdfast.chaos.sim;
 
 import io.holdfast.api.Limits;
+import io.holdfast.chaos.sim.checks.CalendarCheck;
 import io.holdfast.chaos.sim.checks.FleetChecks;
 import io.holdfast.chaos.sim.checks.ReportCheck;
 import io.holdfast.chaos.sim.clients.JobHosts;
@@ -9,7 +10,7 @@ import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.chaos.sim.cluster.WallClocks;
 import io.holdfast.chaos.sim.faults.FleetFaults;
-import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.faults.JobOperator;
 import io.holdfast.chaos.sim.plan.Fleet;
 import io.holdfast.chaos.sim.plan.JobCalendar;
 import io.holdfast.chaos.sim.plan.ScheduleFilter;
@@ -34,8 +35,17 @@ final class JobsRun {
   private static final long LIST_MILLIS_MAX = 5_000;
   private static final long DAY_MILLIS = 86_400_000;
 
-  /** A fault is an operation of its round, so that the minimiser can leave it out. */
-  private static final int FAULT_OPERATION = 99;
+  /**
+   * What is left of a retry delay after its idle time is skipped: an election, and a little more.
+   */
+  private static final long DELAY_REST_MILLIS = 4_000;
+
+  /**
+   * Faults and the operator are operations of a round, so that the minimiser can leave them out.
+   */
+  private static final int FAULT_OPERATION = 96;
+
+  private static final int OPERATOR_OPERATION = 95;
 
   private final SimWorld world;
   private final SimOptions options;
@@ -46,6 +56,7 @@ final class JobsRun {
   private final FleetChecks checks;
   private final JobHosts hosts;
   private final FleetFaults faults;
+  private final JobOperator operator;
   private final Set<Integer> begun = new TreeSet<>();
 
   private JobsRun(long seed, SimOptions options) {
@@ -60,6 +71,8 @@ final class JobsRun {
     hosts = new JobHosts(world, cluster, fleet, checks);
     cluster.clientNetwork().tap(hosts);
     faults = new FleetFaults(world, cluster, fleet.plan(), checks, hosts);
+    operator = new JobOperator(world, cluster, fleet, checks);
+    cluster.ledger().listen(faults);
   }
 
   static SimOutcome run(long seed, SimOptions options) {
@@ -69,6 +82,7 @@ final class JobsRun {
   }
 
   private void live() {
+    CalendarCheck.run(world);
     cluster.peers().forEach(ServicePeer::start);
     checks.tick();
     boolean clean =
@@ -79,50 +93,78 @@ final class JobsRun {
                 () -> "the cluster is at feature level " + cluster.ledger().level())
             && everyPeerServes();
     JobCalendar calendar = fleet.calendar();
-    long period = calendar.firstMillis();
-    clocks.skipTo(calendar.beginning(period - 1));
+    long period = calendar.beginning(calendar.firstMillis() - 1);
+    clocks.skipTo(period);
     for (Fleet.Round round : fleet.rounds()) {
-      for (int left = round.skipped(); left > 0; left--) {
+      period = Math.max(period, calendar.beginning(clocks.trueMillis()));
+      for (int left = round.advance(); left > 0; left--) {
         period = calendar.next(period);
       }
       if (clean && world.now() < fleet.plan().faultMillis() * MILLI) {
         RandomGenerator random = world.random().of("round-times", round.number());
-        clean = reportsUntil(period, random) && plays(round, period, random);
+        int actions =
+            round.actions() > 0 && begins(round, OPERATOR_OPERATION) ? round.actions() : 0;
+        long lateMillis = random.nextLong(calendar.next(period) - period);
+        long startMillis =
+            period + SeededRandom.oneOf(random, 0L, 0L, -calendar.earlyMillis() / 2, lateMillis);
+        clean =
+            ((round.advance() > 0 && random.nextInt(4) != 0) || skipsRetryDelay())
+                && reportsUntil(startMillis, actions > 0, random);
+        clocks.skipTo(startMillis);
+        clean = clean && plays(round, actions, random);
       }
-      period = calendar.next(period);
     }
-    if (clean && comesToRest()) {
-      reportsUntil(calendar.next(period) + 2 * DAY_MILLIS, world.random().of("last-reports", 0));
+    if (clean && comesToRest() && skipsRetryDelay()) {
+      reportsUntil(Long.MAX_VALUE, false, world.random().of("last-reports", 0));
     }
   }
 
-  private boolean plays(Fleet.Round round, long periodMillis, RandomGenerator random) {
-    // A host whose clock is ahead starts early.
-    clocks.skipTo(periodMillis - SeededRandom.oneOf(random, 0L, 0L, 2_000L));
+  /** While no host runs, all clocks jump to shortly before the end of a long retry delay. */
+  private boolean skipsRetryDelay() {
+    long millis = checks.attempts().delayLeftMillis() - DELAY_REST_MILLIS;
+    if (millis <= 0 || !hosts.isIdle() || !faults.areOver()) {
+      return true;
+    }
+    world.coverage().mark("jobs: long retry delay passes");
+    cluster.peers().forEach(it -> it.clock().jump(world.now(), millis * MILLI));
+    clocks.skipTo(clocks.trueMillis() + millis);
+    checks.clocksJumped(millis * MILLI);
+    return time.pass(DELAY_REST_MILLIS - 500) && everyPeerServes();
+  }
+
+  private boolean plays(Fleet.Round round, int actions, RandomGenerator random) {
     world.note("cron", round::toString);
     world.coverage().mark(fleet.isBurst() ? "jobs: burst" : "jobs: round");
     long spreadNanos = SeededRandom.oneOf(random, 2 * MILLI, 100 * MILLI);
     for (int host = 0; host < round.hosts(); host++) {
-      boolean startsInFault = round.fault().isPresent() && host > 0 && random.nextInt(4) == 0;
+      boolean startsInFault = !round.faults().isEmpty() && host > 0 && random.nextInt(4) == 0;
       long delayNanos = random.nextLong(startsInFault ? 2_000 * MILLI : spreadNanos);
       if (begins(round, host)) {
         hosts.start(round, host, delayNanos);
       }
     }
-    world.afterMillis(random.nextLong(150), checks.reports()::look);
+    for (int number = 0; number < round.faults().size(); number++) {
+      if (begins(round, FAULT_OPERATION + number)) {
+        int operation = ScheduleFilter.operation(round.number(), number);
+        faults.plan(
+            round.faults().get(number), number > 0, world.random().of("job-fault", operation));
+      }
+    }
     long longMillis = JobHosts.LONG_WORK_MILLIS;
+    boolean clean = true;
+    for (int left = actions; left > 0; left--) {
+      clean = clean && time.pass(Fleet.anyMillis(random, 10, longMillis)) && operates(random);
+    }
     if (round.overlaps()) {
-      return time.pass(SeededRandom.between(random, longMillis / 5, longMillis / 2));
+      return clean && time.pass(SeededRandom.between(random, longMillis / 5, longMillis / 2));
     }
-    Fault fault = round.fault().orElse(null);
-    if (fault == null || !begins(round, FAULT_OPERATION)) {
-      return comesToRest();
-    }
-    // The fault meets the first requests, the queue, or the end of the first attempt.
-    return time.pass(random.nextLong(SeededRandom.oneOf(random, 20L, 200L, longMillis / 2)))
-        && time.pass(faults.strike(fault, random) / MILLI + 1)
-        && comesToRest()
-        && everyPeerServes();
+    return clean && comesToRest();
+  }
+
+  /** No clock is skipped before the leader has read the request. */
+  private boolean operates(RandomGenerator random) {
+    operator.act(random);
+    return time.pass(5);
   }
 
   private boolean begins(Fleet.Round round, int number) {
@@ -132,11 +174,16 @@ final class JobsRun {
 
   /** Every start has its answer, and no run is left. A retry delay may go on. */
   private boolean comesToRest() {
+    boolean wasFaulty = !faults.areOver();
     return time.await(
-        "job-run",
-        ROUND_MILLIS_MAX,
-        () -> hosts.isIdle() && cluster.ledger().open().stream().allMatch(Ledger.Stake::isKept),
-        () -> "still running: " + hosts.running() + " with " + cluster.ledger().open());
+            "job-run",
+            ROUND_MILLIS_MAX,
+            () ->
+                faults.areOver()
+                    && hosts.isIdle()
+                    && cluster.ledger().open().stream().allMatch(Ledger.Stake::isKept),
+            () -> "still running: " + hosts.running() + " with " + cluster.ledger().open())
+        && (!wasFaulty || everyPeerServes());
   }
 
   private boolean everyPeerServes() {
@@ -144,7 +191,7 @@ final class JobsRun {
   }
 
   /** Lists the jobs at some of the instants before this one at which their state may change. */
-  private boolean reportsUntil(long untilMillis, RandomGenerator random) {
+  private boolean reportsUntil(long untilMillis, boolean operated, RandomGenerator random) {
     long now = clocks.trueMillis();
     long present = fleet.calendar().beginning(now);
     long next = fleet.calendar().next(now);
@@ -157,21 +204,28 @@ final class JobsRun {
                 next + job.graceMillis(),
                 next + DAY_MILLIS,
                 fleet.calendar().next(next))
-            .flatMap(it -> LongStream.of(it - 5_000, it))
-            .filter(it -> now < it && it <= untilMillis - 5_000 && random.nextBoolean())
+            .flatMap(it -> LongStream.of(it - 200, it))
+            .filter(it -> now < it && it <= untilMillis && random.nextBoolean())
             .sorted()
             .toArray();
     boolean clean = reportsAt(now);
     for (long instant : instants) {
       clean = clean && reportsAt(instant);
+      if (clean && operated && random.nextInt(3) == 0) {
+        clean = operates(random);
+      }
     }
     return clean;
   }
 
-  /** While hosts run, the jobs may change before a list arrives. */
+  /** While hosts run, the jobs may change before a list arrives. During a fault, none may. */
   private boolean reportsAt(long millis) {
     clocks.skipTo(millis);
     ReportCheck reports = checks.reports();
+    if (!faults.areOver()) {
+      reports.look();
+      return time.pass(5);
+    }
     long giveUpNanos = world.now() + LIST_MILLIS_MAX * MILLI;
     do {
       reports.look();

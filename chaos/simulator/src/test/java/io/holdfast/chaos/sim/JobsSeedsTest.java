@@ -49,6 +49,12 @@ class JobsSeedsTest {
     assertThat(coverage.marks())
         .containsKeys(
             "jobs: bad period before the recent ones",
+            "jobs: faults overlap",
+            "jobs: long retry delay passes",
+            "jobs: repair refused during a run",
+            "jobs: repaired a failed period",
+            "jobs: repaired a missed period",
+            "jobs: repaired a pending period",
             "jobs: standby stopped",
             "jobs: state failing",
             "jobs: state late",
@@ -60,6 +66,8 @@ class JobsSeedsTest {
             "load: dial beside a slow handshake",
             "period: client closed during the work",
             "period: retry delay ended by a later period",
+            "period: retired",
+            "period: running job not retired",
             "period: standby out of attempts",
             "period: unconfirmed grant ended without a release");
   }

@@ -2,49 +2,120 @@ package io.holdfast.chaos.sim.checks;
 
 import io.holdfast.api.Grant;
 import io.holdfast.api.Request;
+import io.holdfast.api.RunOutcome;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
 import io.holdfast.chaos.sim.plan.Fleet;
-import io.holdfast.client.JobRun;
 import io.holdfast.client.Lease;
 import io.holdfast.client.PeriodResult;
+import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.PeriodClaim;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * Compares what the hosts did and asked for with what they get. A period runs out of attempts only
- * after so many whose work may have begun, a host stands by for its whole wait, and the log has the
- * job's own options. The other checks go by the record and the requests in the log.
+ * Compares what the hosts did and asked for with what they get. An attempt counts only if its work
+ * began or its host was confirming it, a host stands by for its whole wait, a retry delay ends on
+ * time, and the log has the host's own options. The other checks go by the record and the requests
+ * in the log.
  */
 public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** Clients and peers count in whole milliseconds. */
   private static final long ROUNDING_MILLIS = 3;
 
+  /** The expiry of a timer is a commit. */
+  private static final long EXPIRY_NANOS_MAX = 400_000_000;
+
   private final SimWorld world;
-  private final Fleet fleet;
-  private final List<Stake> holds = new ArrayList<>();
+  private final Ledger ledger;
+  private final PeriodCheck periods;
+  private final Map<String, Fleet.Job> optionsByOwner = new HashMap<>();
+  private final List<Stake> running = new ArrayList<>();
+  private final Set<Grant> confirming = new HashSet<>();
+  private final Set<Grant> worked = new HashSet<>();
+  private final Set<Grant> overdue = new HashSet<>();
 
-  /** Grants whose start a client has confirmed, and those with work. */
-  private final Set<Grant> mayHaveBegun = new HashSet<>();
-
-  AttemptCheck(SimWorld world, Fleet fleet) {
+  AttemptCheck(SimWorld world, Ledger ledger, PeriodCheck periods) {
     this.world = world;
-    this.fleet = fleet;
+    this.ledger = ledger;
+    this.periods = periods;
+  }
+
+  /** A host starts a job with these options. */
+  public void asks(JobStart start, Fleet.Job job) {
+    optionsByOwner.put(start.owner, job);
+  }
+
+  Fleet.Job optionsOf(Stake stake) {
+    return Objects.requireNonNull(optionsByOwner.get(stake.asked.name()));
   }
 
   @Override
   public void began(Stake stake, Ledger.Entry entry) {
-    fleet.jobs().stream()
-        .filter(job -> job.lock().equals(stake.lock.value()))
-        .forEach(job -> requireOptions(job, Objects.requireNonNull(stake.asked.period())));
     if (stake.isHold()) {
-      holds.add(stake);
+      running.add(stake);
+    }
+  }
+
+  @Override
+  public void reached(Ledger.Entry entry, LockStateMachine state) {
+    Ledger.Asked.by(entry.command())
+        .filter(it -> it.period() != null)
+        .ifPresent(
+            it ->
+                requireOptions(
+                    Objects.requireNonNull(optionsByOwner.get(it.name())),
+                    Objects.requireNonNull(it.period())));
+    List<Stake> ended = running.stream().filter(it -> it.end != null || it.isKept()).toList();
+    running.removeAll(ended);
+    ended.stream().filter(it -> !worked.contains(grantOf(it))).forEach(this::requireNoAttempt);
+  }
+
+  /** Guarantee 9, whatever the request in the log says about confirming. */
+  private void requireNoAttempt(Stake hold) {
+    RunOutcome outcome = periods.modelOf(hold.lock.value()).outcomeOf(hold.token);
+    if (outcome == RunOutcome.GIVEN_BACK) {
+      world.coverage().mark("jobs: grant without work uses no attempt");
+    } else if (outcome == RunOutcome.LOST && confirming.contains(grantOf(hold))) {
+      world.coverage().exempt("job-run: attempt lost during its confirmation");
+    } else {
+      world.violate(
+          "job-run", "no work began under %s, but it counts as %s".formatted(hold, outcome));
+    }
+  }
+
+  private Stream<Stake> delays() {
+    return ledger.open().stream().filter(Stake::isKept);
+  }
+
+  private long leftNanos(Stake delay) {
+    long period = Objects.requireNonNull(delay.asked.period()).periodMillis();
+    return periods.modelOf(delay.lock.value()).delayedUntilNanos(period) - world.now();
+  }
+
+  /** The time until the first retry delay ends; 0 without one. */
+  public long delayLeftMillis() {
+    return delays().mapToLong(this::leftNanos).min().orElse(0) / 1_000_000;
+  }
+
+  /**
+   * @param recoveredNanos when the peers are over their last fault
+   */
+  void tick(long recoveredNanos) {
+    for (Stake delay : delays().filter(it -> leftNanos(it) < -EXPIRY_NANOS_MAX).toList()) {
+      if (recoveredNanos < delay.beganNanos) {
+        world.violate("job-run", delay + " outlasts its retry delay");
+      } else if (overdue.add(grantOf(delay))) {
+        world.coverage().exempt("job-run: retry delay prolonged by a fault");
+      }
     }
   }
 
@@ -62,52 +133,30 @@ public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
   @Override
   public void sent(ClientNetwork.Exchange exchange) {
     if (exchange.request() instanceof Request.Start start) {
-      mayHaveBegun.add(new Grant(start.lock(), start.token()));
+      confirming.add(new Grant(start.lock(), start.token()));
     }
   }
 
   /** The work begins. */
   public void works(Lease lease) {
-    mayHaveBegun.add(new Grant(lease.lock(), lease.token()));
+    worked.add(new Grant(lease.lock(), lease.token()));
   }
 
   /** A host is told that it need not run the job. */
-  public void skipped(Fleet.Job job, JobStart start, PeriodResult answer) {
-    if (answer.status() == PeriodResult.Status.RUNNING) {
-      requireWholeWait(start, answer);
-    } else if (answer.status() == PeriodResult.Status.DONE
-        && answer.run().orElseThrow().outcome() != JobRun.Outcome.SUCCEEDED) {
-      requireAllAttempts(job, answer);
+  public void skipped(JobStart start, PeriodResult answer) {
+    if (answer.status() != PeriodResult.Status.RUNNING) {
+      return;
     }
-  }
-
-  private void requireWholeWait(JobStart start, PeriodResult answer) {
     long waitedMillis = (world.now() - start.askedNanos) / 1_000_000;
-    if (!start.leftWithDelay
-        && (start.waitMillis < 0 || waitedMillis + ROUNDING_MILLIS < start.waitMillis)) {
+    if (start.leftWithDelay) {
+      world.coverage().exempt("job-run: wait ended with its retry delay");
+    } else if (start.waitMillis < 0 || waitedMillis + ROUNDING_MILLIS < start.waitMillis) {
       world.violate(
           "job-run",
           "%s has a wait of %d ms, but after %d ms it is told: %s"
               .formatted(start, start.waitMillis, waitedMillis, answer));
+    } else if (start.standsBy) {
+      world.coverage().exempt("job-run: lock taken for a standby's whole wait");
     }
-  }
-
-  private void requireAllAttempts(Fleet.Job job, PeriodResult answer) {
-    long attempts =
-        holds.stream()
-            .filter(it -> it.lock.value().equals(job.lock()) && isOf(it, answer))
-            .filter(it -> mayHaveBegun.contains(grantOf(it)))
-            .count();
-    if (job.maxAttempts() == 0 || attempts < job.maxAttempts()) {
-      world.violate(
-          "job-run",
-          "the work of %s may have begun %d times, but a host is told: %s"
-              .formatted(job, attempts, answer));
-    }
-  }
-
-  private static boolean isOf(Stake hold, PeriodResult answer) {
-    PeriodClaim claim = hold.asked.period();
-    return claim != null && claim.periodMillis() == answer.period().toEpochMilli();
   }
 }

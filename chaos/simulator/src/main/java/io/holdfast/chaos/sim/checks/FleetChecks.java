@@ -5,6 +5,7 @@ import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.plan.Fleet;
+import io.holdfast.chaos.sim.plan.Jobs;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ public final class FleetChecks {
   private final ReleaseCheck releases;
   private final AttemptCheck attempts;
   private final ReportCheck reports;
+  private final RepairCheck repairs;
+  private final ClockBounds clocks;
   private final List<ClientHost> hosts = new ArrayList<>();
   private final long tryNanos;
   private long recoveredNanos = Long.MIN_VALUE;
@@ -52,16 +55,18 @@ public final class FleetChecks {
     Ledger ledger = cluster.ledger();
     ClientNetwork network = cluster.clientNetwork();
     Causes causes = new Outages();
-    calm = new Calm(world, cluster, plan, new ClockBounds(world, plan));
+    clocks = new ClockBounds(world, plan);
+    calm = new Calm(world, cluster, plan, clocks);
     sessions = new SessionCheck(world, ledger, causes);
     ProgressCheck progress = new ProgressCheck(world, network, plan, calm, causes);
     periods = new PeriodCheck(world, cluster, calm, causes, sessions, progress);
     releases = new ReleaseCheck(world, ledger, calm, sessions, periods::isUnwanted);
-    attempts = new AttemptCheck(world, fleet);
-    reports = new ReportCheck(world, cluster, fleet, periods);
+    attempts = new AttemptCheck(world, ledger, periods);
+    reports = new ReportCheck(world, cluster, fleet, periods, attempts);
+    repairs = new RepairCheck(world, cluster, periods, reports);
     LoadCheck load = new LoadCheck(world, network, fleet.isBurst());
     cluster.listen(new ReplicaCheck(world, false));
-    List.of(sessions, releases, attempts, reports).forEach(ledger::listen);
+    List.of(sessions, releases, attempts, repairs, reports).forEach(ledger::listen);
     List.<ClientNetwork.Tap>of(calm, sessions, progress, releases, attempts, load)
         .forEach(network::tap);
   }
@@ -72,13 +77,22 @@ public final class FleetChecks {
   }
 
   /**
-   * For this time, one peer has failed.
+   * For this time, one peer has failed. Together with another failure, that is an outage.
    *
    * @param notificationMillis the promised time for its waiters to reach another
    */
   public void peerIsAway(long lastsNanos, long notificationMillis) {
+    if (world.now() <= Math.max(peerRecoveredNanos, recoveredNanos)) {
+      serviceIsAway(lastsNanos);
+    }
     allMovedNanos = world.now() + notificationMillis * 1_000_000;
-    peerRecoveredNanos = world.now() + lastsNanos + RECOVERY_NANOS;
+    peerRecoveredNanos = Math.max(peerRecoveredNanos, world.now() + lastsNanos + RECOVERY_NANOS);
+  }
+
+  /** The monotonic clocks of all peers have jumped ahead, while no host ran. */
+  public void clocksJumped(long nanos) {
+    clocks.jumped(nanos);
+    Jobs.LOCKS.forEach(lock -> periods.modelOf(lock).shortenDelay(nanos));
   }
 
   /** Runs the periodic checks, from now on. */
@@ -88,6 +102,7 @@ public final class FleetChecks {
     sessions.tick();
     releases.tick();
     periods.tick();
+    attempts.tick(Math.max(recoveredNanos, peerRecoveredNanos));
     world.afterMillis(TimedEnds.TICK_MILLIS, this::tick);
   }
 
@@ -106,6 +121,10 @@ public final class FleetChecks {
 
   public AttemptCheck attempts() {
     return attempts;
+  }
+
+  public RepairCheck repairs() {
+    return repairs;
   }
 
   public ReportCheck reports() {

@@ -110,6 +110,11 @@ final class PeriodLog implements Ledger.Listener {
   /** An entry first ends holds and then grants, and each step may answer standbys. */
   @Override
   public void reached(Entry entry, LockStateMachine state) {
+    if (entry.command() instanceof Command.ResetJob reset) {
+      reset(reset, entry.result());
+    } else if (entry.command() instanceof Command.RetireJobs retire) {
+      retire(retire, entry.result());
+    }
     ended.stream().filter(Stake::isHold).forEach(hold -> endRun(hold, entry));
     began.stream().filter(this::owesConfirmation).forEach(it -> it.confirmedIndex = Long.MAX_VALUE);
     ended.removeIf(it -> it.isHold() || isGranted(it) || isRefused(it.asked, "standby"));
@@ -121,9 +126,7 @@ final class PeriodLog implements Ledger.Listener {
     began.clear();
     upgradedFrom = state.level() == level ? upgradedFrom : level;
     level = state.level();
-    if (entry.command() instanceof Command.ResetJob reset) {
-      reset(reset, entry.result());
-    } else if (entry.command() instanceof Command.Start start) {
+    if (entry.command() instanceof Command.Start start) {
       confirm(start, entry);
     } else if (entry.result() instanceof CommandResult.Skipped) {
       Asked.by(entry.command()).ifPresent(this::skip);
@@ -217,6 +220,10 @@ final class PeriodLog implements Ledger.Listener {
       losses.judge(start, hold, entry);
     } else if (outcome != meant && !mayHaveLapsed) {
       world.violate(CHECK, "%s is recorded as %s instead of %s".formatted(start, outcome, meant));
+    } else if (outcome != meant) {
+      world
+          .coverage()
+          .exempt("period: run failed at its maximum hold time or by refused credentials");
     } else if (outcome == RunOutcome.SUCCEEDED && start.toldUnrecorded) {
       world.violate(CHECK, start + " was told that its success is not recorded, but it is");
     } else if (hold.isUnconfirmed() && !(entry.command() instanceof Command.Release)) {
@@ -316,7 +323,36 @@ final class PeriodLog implements Ledger.Listener {
       world.violate(CHECK, reset + " gets " + result + " after " + model.lastAttempt());
     } else if (result instanceof CommandResult.JobReset) {
       world.coverage().mark("period: reset");
-      model.reset();
+      remove(reset.lock().value());
+    }
+  }
+
+  private void retire(Command.RetireJobs retire, CommandResult result) {
+    if (!(result instanceof CommandResult.JobsRetired told)) {
+      return;
+    }
+    List<String> named =
+        Jobs.LOCKS.stream()
+            .filter(it -> it.startsWith(retire.prefix()) && modelOf(it).lastAttempt() != null)
+            .toList();
+    List<String> idle = named.stream().filter(it -> modelOf(it).running() == null).toList();
+    if (told.retired() != idle.size() || told.running() != named.size() - idle.size()) {
+      world.violate(
+          CHECK, "%s gets %s, but %s of %s are idle".formatted(retire, told, idle, named));
+    }
+    named.forEach(
+        it ->
+            world
+                .coverage()
+                .mark(idle.contains(it) ? "period: retired" : "period: running job not retired"));
+    idle.forEach(this::remove);
+  }
+
+  private void remove(String lock) {
+    modelOf(lock).reset();
+    if (cluster.ledger().open().stream()
+        .anyMatch(it -> it.isKept() && it.asked.period() != null && it.lock.value().equals(lock))) {
+      world.violate(CHECK, "the retry delay of " + lock + " outlasts its record");
     }
   }
 

@@ -7,7 +7,9 @@ import io.holdfast.api.Skip;
 import io.holdfast.locks.PeriodClaim;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,11 @@ final class PeriodModel {
   }
 
   private final List<Try> tries = new ArrayList<>();
+  private final NavigableMap<Long, Long> repairs = new TreeMap<>();
   private long delayedUntilNanos;
+
+  /** Earlier periods had left the history at the last repair. */
+  long recordedFromMillis;
 
   /**
    * Begins with the record of a backup. A run that was in progress then is lost, or given back if
@@ -65,6 +71,39 @@ final class PeriodModel {
 
   void reset() {
     tries.clear();
+    repairs.clear();
+    recordedFromMillis = 0;
+  }
+
+  void repair(long beginMillis, long endMillis, long oldestRecordedMillis) {
+    repairs.put(beginMillis, endMillis);
+    recordedFromMillis = oldestRecordedMillis;
+  }
+
+  /** The ends of the repaired periods and gaps, by their beginnings. */
+  NavigableMap<Long, Long> repairs() {
+    return repairs;
+  }
+
+  /** Unless a later period has been granted, a repair counts as a grant that has succeeded. */
+  void succeedByHand(long periodMillis) {
+    if (latest(it -> it.periodMillis() > periodMillis) == null) {
+      tries.add(new Try(periodMillis, Math.max(1, counted(periodMillis)), 0, RunOutcome.SUCCEEDED));
+      delayedUntilNanos = 0;
+    }
+  }
+
+  /** The attempts of hosts, without repairs. */
+  List<Try> grants() {
+    return tries.stream().filter(it -> it.token() != 0).toList();
+  }
+
+  Try lastGrant() {
+    return Objects.requireNonNull(latest(it -> it.token() != 0));
+  }
+
+  void shortenDelay(long nanos) {
+    delayedUntilNanos = Math.max(0, delayedUntilNanos - nanos);
   }
 
   private @Nullable Try latest(Predicate<Try> which) {
@@ -88,14 +127,17 @@ final class PeriodModel {
     return latest(it -> it.outcome() == RunOutcome.RUNNING);
   }
 
-  /** Null before the first grant. */
-  @Nullable Try firstAttempt() {
-    return tries.isEmpty() ? null : tries.get(0);
+  RunOutcome outcomeOf(long token) {
+    return Objects.requireNonNull(latest(it -> it.token() == token)).outcome();
   }
 
   /** The last attempt of a period that counts; null if it has had none. */
   @Nullable Try lastCounted(long periodMillis) {
-    return latest(it -> it.periodMillis() == periodMillis && it.outcome() != RunOutcome.GIVEN_BACK);
+    return latest(
+        it ->
+            it.periodMillis() == periodMillis
+                && it.token() != 0
+                && it.outcome() != RunOutcome.GIVEN_BACK);
   }
 
   /**
@@ -138,6 +180,7 @@ final class PeriodModel {
     if (later != null) {
       return new Refusal(Skip.Reason.SUPERSEDED, later);
     }
+
     // A running attempt may yet be given back.
     return claim.maxAttempts() > 0 && counted(period) >= claim.maxAttempts() && running() == null
         ? new Refusal(Skip.Reason.DONE, lastAttempt())

@@ -2,8 +2,8 @@
  * The checks that watch a simulated cluster and its clients. They change nothing.
  *
  * <p>{@code unheard} and {@code memory} run only under {@code full-disk} and {@code long-outage}.
- * {@code job-run} and {@code job-report} belong to the attack {@code jobs}, and {@code load} also
- * to {@code failover}.
+ * {@code job-run}, {@code job-repair} and {@code job-report} belong to the attack {@code jobs}, and
+ * {@code load} also to {@code failover}.
  *
  * <ul>
  *   <li>I1, I2, I3, I4: One leader per term, one vote per term, terms never decrease, leaders never
@@ -70,8 +70,10 @@
  *       until the session ends or a peer refuses it; only a fault or an administrator leaves it
  *       unrecorded. A steady start is never out of the queue for 15 s.
  *   <li>{@code job-run}: Every start ends, none is skipped as running before its wait is over, and
- *       the log has the options that the host has set. A period is out of attempts only after so
- *       many whose work may have begun.
+ *       the log has the options that the host has set. An attempt counts only if its work began or
+ *       its host was confirming it. A retry delay ends on time.
+ *   <li>{@code job-repair}: A repair settles the period that is meant, or has a cause for its
+ *       refusal.
  *   <li>{@code job-report}: A job's state and history are those that its attempts and an
  *       independent calendar give.
  *   <li>{@code load}: A client keeps its budgets of dials and probes, and gives a slow handshake

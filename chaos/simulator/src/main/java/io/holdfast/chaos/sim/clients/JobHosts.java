@@ -4,6 +4,7 @@ import io.holdfast.api.Request;
 import io.holdfast.api.RunOutcome;
 import io.holdfast.chaos.sim.checks.FleetChecks;
 import io.holdfast.chaos.sim.checks.JobStart;
+import io.holdfast.chaos.sim.checks.ReportCheck;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
@@ -11,6 +12,7 @@ import io.holdfast.chaos.sim.plan.Fleet;
 import io.holdfast.chaos.sim.plan.JobCalendar;
 import io.holdfast.chaos.sim.plan.ScheduleFilter;
 import io.holdfast.client.ClientListener;
+import io.holdfast.client.DistributedLock;
 import io.holdfast.client.JobPeriod;
 import io.holdfast.client.Lease;
 import io.holdfast.client.PeriodLock;
@@ -18,7 +20,6 @@ import io.holdfast.raft.sim.PeerClock;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class JobHosts implements ClientNetwork.Tap {
   public static final long LONG_WORK_MILLIS = 1_000;
 
   private static final long WORK_MILLIS_MAX = 60;
-  private static final long SKEW_MILLIS_MAX = 3_000;
+  private static final long DAY_MILLIS = 86_400_000;
   private static final long STANDBY_MILLIS = 60_000;
 
   private final SimWorld world;
@@ -139,6 +140,7 @@ public final class JobHosts implements ClientNetwork.Tap {
     private JobProcess(Fleet.Round round, int number, RandomGenerator random) {
       this.round = round;
       this.random = random;
+      long skewMillis = 1 + fleet.calendar().earlyMillis() / 10;
       this.host =
           new ClientHost(
               world,
@@ -150,7 +152,7 @@ public final class JobHosts implements ClientNetwork.Tap {
                   Duration.ofMillis(fleet.plan().client().requestTimeoutMillis()),
                   new PeerClock(0, 0),
                   cluster.wallClocks().aheadOfClient(number)
-                      + random.nextLong(-SKEW_MILLIS_MAX, SKEW_MILLIS_MAX)),
+                      + random.nextLong(-skewMillis, skewMillis)),
               random,
               this);
     }
@@ -161,24 +163,45 @@ public final class JobHosts implements ClientNetwork.Tap {
       checks.sessions().lost(session, reason);
     }
 
-    /** Most hosts stand by. A few only try, and a few ask for the period before. */
-    private void ask(Fleet.Job job) {
+    /** Usually now; otherwise on either side of the margin for early starts, or in the past. */
+    private long startMillis(long nowMillis) {
       JobCalendar calendar = fleet.calendar();
-      List<JobPeriod> names = calendar.names();
-      JobPeriod name = names.get(random.nextInt(names.size()));
-      long periodMillis = calendar.periodOf(host.wallClockMillis());
-      if (calendar.isDueKnown() && random.nextInt(20) == 0) {
-        periodMillis = calendar.beginning(periodMillis - 1);
-        name = name.at(Instant.ofEpochMilli(periodMillis));
+      return switch (random.nextInt(20)) {
+        case 0, 1 -> calendar.periodOf(nowMillis) - calendar.earlyMillis() - random.nextInt(2);
+        case 2 -> nowMillis - Fleet.anyMillis(random, 1_000, 366 * DAY_MILLIS);
+        default -> nowMillis;
+      };
+    }
+
+    /**
+     * Negative without a limit. No host waits out a long retry delay, which passes between rounds.
+     */
+    private long waitMillis(Fleet.Job job, boolean standsBy) {
+      if (job.hasLongDelay()) {
+        return Fleet.anyMillis(random, 300, 3 * LONG_WORK_MILLIS);
       }
-      boolean standsBy = fleet.isBurst() || random.nextInt(6) != 0;
       long shortMillis = standsBy ? 1 + random.nextLong(STANDBY_MILLIS / 6) : 0;
-      long waitMillis =
-          SeededRandom.oneOf(
-              random, -1L, STANDBY_MILLIS, fleet.isBurst() ? STANDBY_MILLIS : shortMillis);
-      JobStart start = checks.periods().asks(host, job.lock(), periodMillis, waitMillis, standsBy);
-      PeriodLock lock =
-          withOptions(job, host.client().lock(job.lock()).owner(start.owner).oncePer(name));
+      return SeededRandom.oneOf(
+          random,
+          -1L,
+          Fleet.anyMillis(random, STANDBY_MILLIS, DAY_MILLIS),
+          STANDBY_MILLIS,
+          fleet.isBurst() ? STANDBY_MILLIS : shortMillis);
+    }
+
+    /** Most hosts stand by, and a few only try. */
+    private void ask(Fleet.Job shared) {
+      Fleet.Job job = random.nextInt(12) == 0 ? shared.edited(random) : shared;
+      long startMillis = startMillis(host.wallClockMillis());
+      JobPeriod name = fleet.calendar().name(random, startMillis, host.wallClockMillis());
+      boolean standsBy = fleet.isBurst() || random.nextInt(6) != 0;
+      long waitMillis = waitMillis(job, standsBy);
+      JobStart start =
+          checks
+              .periods()
+              .asks(host, job.lock(), fleet.calendar().periodOf(startMillis), waitMillis, standsBy);
+      checks.attempts().asks(start, job);
+      PeriodLock lock = withOptions(job, host.client().lock(job.lock()).owner(start.owner), name);
       calls++;
       new JobCall(
               world,
@@ -186,7 +209,7 @@ public final class JobHosts implements ClientNetwork.Tap {
               start,
               this::work,
               skip -> {
-                skip.ifPresent(answer -> checks.attempts().skipped(job, start, answer));
+                skip.ifPresent(answer -> checks.attempts().skipped(start, answer));
                 if (--calls == 0) {
                   close();
                 }
@@ -197,8 +220,10 @@ public final class JobHosts implements ClientNetwork.Tap {
               random.nextBoolean());
     }
 
-    private static PeriodLock withOptions(Fleet.Job job, PeriodLock plain) {
-      PeriodLock lock = plain.retryDelay(Duration.ofMillis(job.retryDelayMillis()));
+    private static PeriodLock withOptions(Fleet.Job job, DistributedLock plain, JobPeriod name) {
+      DistributedLock bounded =
+          job.maxHoldMillis() == 0 ? plain : plain.maxHold(Duration.ofMillis(job.maxHoldMillis()));
+      PeriodLock lock = bounded.oncePer(name).retryDelay(Duration.ofMillis(job.retryDelayMillis()));
       lock = job.maxAttempts() == 0 ? lock : lock.maxAttempts(job.maxAttempts());
       return job.lateAfterMillis() == 0
           ? lock
@@ -207,10 +232,11 @@ public final class JobHosts implements ClientNetwork.Tap {
 
     private CompletableFuture<RunOutcome> work(Lease lease) {
       leases++;
+      lease.reportExitCode(ReportCheck.exitCodeOf(lease.token()));
       checks.attempts().works(lease);
       boolean isFirst = workedIn < round.number();
       workedIn = Math.max(workedIn, round.number());
-      boolean isLong = isFirst && (round.overlaps() || round.fault().isPresent());
+      boolean isLong = isFirst && (round.overlaps() || !round.faults().isEmpty());
       CompletableFuture<RunOutcome> work = new CompletableFuture<>();
       works.add(work);
       world.afterMillis(

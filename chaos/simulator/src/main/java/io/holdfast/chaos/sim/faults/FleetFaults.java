@@ -3,19 +3,21 @@ package io.holdfast.chaos.sim.faults;
 import io.holdfast.chaos.sim.checks.FleetChecks;
 import io.holdfast.chaos.sim.clients.JobHosts;
 import io.holdfast.chaos.sim.cluster.Cluster;
+import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.chaos.sim.plan.Failover;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** The faults of the attack {@code jobs}, one at a time. Each heals by itself. */
-public final class FleetFaults {
+/** The faults of the attack {@code jobs}. They may overlap, and each heals by itself. */
+public final class FleetFaults implements Ledger.Listener {
   private static final long SECOND = 1_000_000_000;
 
   private final SimWorld world;
@@ -23,6 +25,9 @@ public final class FleetFaults {
   private final Plan plan;
   private final FleetChecks checks;
   private final JobHosts hosts;
+  private final List<Runnable> atNextGrant = new ArrayList<>();
+  private int unhealed;
+  private long healedNanos;
 
   public FleetFaults(
       SimWorld world, Cluster cluster, Plan plan, FleetChecks checks, JobHosts hosts) {
@@ -34,11 +39,57 @@ public final class FleetFaults {
   }
 
   /**
+   * Plans a fault for the round that begins. It meets a grant in flight, the first requests, the
+   * queue, or the end of the first attempt.
+   *
+   * @param follows whether it may also meet the recovery from an earlier one
+   */
+  public void plan(Fault fault, boolean follows, RandomGenerator random) {
+    unhealed++;
+    Runnable begin =
+        () -> {
+          if (world.now() < healedNanos) {
+            world.coverage().mark("jobs: faults overlap");
+          }
+          long lastsNanos = strike(fault, random);
+          healedNanos = Math.max(healedNanos, world.now() + lastsNanos);
+          world.after(lastsNanos + 1, () -> unhealed--);
+        };
+    long withinMillis =
+        follows
+            ? SeededRandom.oneOf(random, 500L, 3_000L, 10_000L)
+            : SeededRandom.oneOf(random, 20L, 200L, JobHosts.LONG_WORK_MILLIS / 2);
+    if (random.nextInt(4) == 0) {
+      atNextGrant.add(begin);
+      world.afterMillis(withinMillis, this::beginAimed);
+    } else {
+      world.afterMillis(random.nextLong(withinMillis), begin);
+    }
+  }
+
+  @Override
+  public void began(Ledger.Stake stake, Ledger.Entry entry) {
+    if (stake.isHold()) {
+      beginAimed();
+    }
+  }
+
+  private void beginAimed() {
+    atNextGrant.forEach(it -> world.after(0, it));
+    atNextGrant.clear();
+  }
+
+  /** Whether every planned fault has begun and healed. */
+  public boolean areOver() {
+    return unhealed == 0;
+  }
+
+  /**
    * Begins a fault.
    *
    * @return how long it lasts, in nanoseconds
    */
-  public long strike(Fault fault, RandomGenerator random) {
+  private long strike(Fault fault, RandomGenerator random) {
     world.note("nemesis", fault::title);
     world.coverage().mark("fault: " + fault.title());
     long ttlNanos = plan.client().ttlMillis() * 1_000_000;
@@ -83,6 +134,10 @@ public final class FleetFaults {
   }
 
   private long failOnePeer(Fault fault, long lastsNanos, RandomGenerator random) {
+    if (cluster.leader().isEmpty()) {
+      world.coverage().mark("jobs: no leader to aim a fault at");
+      return 0;
+    }
     List<Failover.Outage> outages =
         Arrays.stream(Failover.Outage.values()).filter(it -> it.fault() == fault).toList();
     Failover.Outage outage = outages.get(random.nextInt(outages.size()));

@@ -39,9 +39,12 @@ public final class PeerOutage {
       world.violate("liveness", "the cluster has lost its leader without a fault");
       return;
     }
-    List<ServicePeer> followers = cluster.peers().stream().filter(it -> it != leader).toList();
+    List<ServicePeer> followers =
+        cluster.peers().stream().filter(it -> it != leader && it.isUp()).toList();
     ServicePeer victim =
-        failover.ofLeader() ? leader : followers.get(choices.nextInt(followers.size()));
+        (failover.ofLeader() || followers.isEmpty())
+            ? leader
+            : followers.get(choices.nextInt(followers.size()));
     String title = Failover.title(outage);
     world.note("nemesis", () -> title + " of " + victim.id());
     world.coverage().mark("failover: " + (victim == leader ? "leader, " : "follower, ") + title);

@@ -48,20 +48,38 @@ public record Fleet(
   private static final int GOOD_ROUNDS = 17;
 
   private static final double BURST_SHARE = 0.15;
-  private static final double FAULTY_ROUNDS_SHARE = 0.15;
+  private static final double FAULTY_ROUNDS_SHARE = 0.1;
   private static final double DEPLOYMENTS_SHARE = 0.15;
   private static final long REQUEST_TIMEOUT_MILLIS = 10_000;
+  private static final long SHORT_DELAY_MILLIS_MAX = 600;
   private static final long RUN_MILLIS_MAX = 3_600_000;
   private static final SnapshotPolicy FREQUENT_SNAPSHOTS =
       new SnapshotPolicy(100, 1 << 20, 5, 1 << 10, 4);
 
   /**
-   * The options of a job, which are the same on all hosts. Each is 0 if it is not set.
+   * The options of a job, which most hosts share. Each is 0 if it is not set.
    *
    * @param lock its name
    */
-  public record Job(String lock, int maxAttempts, long retryDelayMillis, long lateAfterMillis) {
+  public record Job(
+      String lock,
+      int maxAttempts,
+      long retryDelayMillis,
+      long lateAfterMillis,
+      long maxHoldMillis) {
     private static final long GRACE_MILLIS_DEFAULT = 300_000;
+
+    /** Whether the retry delay is too long to simulate each of its heartbeats. */
+    public boolean hasLongDelay() {
+      return retryDelayMillis > SHORT_DELAY_MILLIS_MAX;
+    }
+
+    /** The options of a host whose limit and grace were edited. */
+    public Job edited(RandomGenerator random) {
+      Job other = job(lock, random);
+      return new Job(
+          lock, other.maxAttempts, retryDelayMillis, other.lateAfterMillis, maxHoldMillis);
+    }
 
     public long graceMillis() {
       return lateAfterMillis == 0 ? GRACE_MILLIS_DEFAULT : lateAfterMillis;
@@ -71,27 +89,31 @@ public record Fleet(
   /**
    * The starts of one period.
    *
-   * @param skipped the periods before it in which no host asks
+   * @param advance how many periods after the last round it is; 0 if hosts start that period again
    * @param successPercent of the attempts
    * @param overlaps whether the next period begins while this one's first attempt or delay lasts
+   * @param faults they overlap
+   * @param actions how often the operator acts during the round
    */
   public record Round(
       int number,
-      int skipped,
+      int advance,
       int hosts,
       int successPercent,
       boolean overlaps,
-      Optional<Fault> fault) {
+      List<Fault> faults,
+      int actions) {
     @Override
     public String toString() {
-      return "round %d: %d hosts, %d%% of the attempts succeed%s%s%s"
+      return "round %d, %d periods later: %d hosts, %d%% of the attempts succeed%s%s%s"
           .formatted(
               number,
+              advance,
               hosts,
               successPercent,
-              skipped == 0 ? "" : ", after " + skipped + " periods without a start",
               overlaps ? ", outlasts its period" : "",
-              fault.map(it -> ", " + it.title()).orElse(""));
+              actions == 0 ? "" : ", operator",
+              faults.stream().map(it -> ", " + it.title()).collect(Collectors.joining()));
     }
   }
 
@@ -142,50 +164,76 @@ public record Fleet(
     JobCalendar calendar = new JobCalendar(draws.of("calendar", 0));
     List<Job> jobs =
         Jobs.LOCKS.subList(0, burst ? 1 : SeededRandom.oneOf(random, 1, 1, 2)).stream()
-            .map(lock -> job(lock, calendar, random))
+            .map(lock -> burst ? new Job(lock, random.nextInt(4), 0, 0, 0) : job(lock, random))
             .toList();
     if (burst) {
-      Round all = new Round(0, 0, plan.clients(), 50, false, Optional.empty());
+      Round all = new Round(0, 1, plan.clients(), 50, false, List.of(), 0);
       return new Fleet(
           plan, calendar, jobs, List.of(all), SeededRandom.oneOf(random, 50L, 100L, 250L), 4);
     }
+    boolean operated = random.nextInt(3) != 0;
     List<Round> rounds = new ArrayList<>();
     for (int left = 4 + random.nextInt(14); left > 0; left--) {
-      rounds.add(round(rounds.size(), plan, calendar, draws.of("round", rounds.size())));
+      rounds.add(round(rounds.size(), plan, operated, draws.of("round", rounds.size())));
     }
     for (int left = random.nextInt(4) == 0 ? GOOD_ROUNDS : 0; left > 0; left--) {
-      rounds.add(new Round(rounds.size(), 0, 1, 100, false, Optional.empty()));
+      rounds.add(
+          new Round(
+              rounds.size(),
+              1,
+              1,
+              random.nextInt(12) == 0 ? 0 : 100,
+              false,
+              List.of(),
+              left == 1 && operated ? 2 : 0));
     }
     return new Fleet(plan, calendar, jobs, rounds, 0, 0);
   }
 
-  private static Job job(String lock, JobCalendar calendar, RandomGenerator random) {
-    return new Job(
-        lock,
-        SeededRandom.oneOf(random, 0, 1, 2, 3, 3),
-        SeededRandom.oneOf(random, 0L, 0L, 0L, 400L),
-        calendar.isDueKnown() ? SeededRandom.oneOf(random, 0L, 0L, 60_000L, 7_200_000L) : 0);
+  /** A duration in which each order of magnitude, and each bound, is about equally likely. */
+  public static long anyMillis(RandomGenerator random, long min, long max) {
+    double drawn = min * StrictMath.pow((double) max / min, random.nextDouble() * 1.1 - 0.05);
+    return Math.max(min, Math.min(max, (long) drawn));
   }
 
-  private static Round round(int number, Plan plan, JobCalendar calendar, RandomGenerator random) {
+  private static Job job(String lock, RandomGenerator random) {
+    long day = LocalSchedule.DAY_MILLIS;
+    return new Job(
+        lock,
+        SeededRandom.oneOf(random, 0, 0, 1, 2, 3, 1 + random.nextInt(20)),
+        SeededRandom.oneOf(
+            random,
+            0L,
+            0L,
+            random.nextLong(SHORT_DELAY_MILLIS_MAX),
+            anyMillis(random, 1, day),
+            anyMillis(random, 1_000, day)),
+        random.nextBoolean() ? 0 : anyMillis(random, 1, 366 * day),
+        random.nextInt(4) != 0 ? 0 : anyMillis(random, 100, day));
+  }
+
+  private static Round round(int number, Plan plan, boolean operated, RandomGenerator random) {
     List<Fault> pool = new ArrayList<>(FAULTS);
     pool.addAll(FREQUENT);
     pool.retainAll(plan.faults());
     double draw = random.nextDouble();
-    Optional<Fault> fault = Optional.empty();
+    List<Fault> faults = new ArrayList<>();
     if (draw < FAULTY_ROUNDS_SHARE && !pool.isEmpty()) {
-      fault = Optional.of(pool.get(random.nextInt(pool.size())));
+      for (int left = SeededRandom.oneOf(random, 1, 1, 2, 3); left > 0; left--) {
+        faults.add(pool.get(random.nextInt(pool.size())));
+      }
     } else if (draw > 1 - DEPLOYMENTS_SHARE && pool.contains(Fault.CLIENT_CLOSE)) {
-      fault = Optional.of(Fault.CLIENT_CLOSE);
+      faults.add(Fault.CLIENT_CLOSE);
     }
-    boolean crowded = random.nextInt(fault.isPresent() ? 2 : 8) == 0;
+    boolean crowded = random.nextInt(faults.isEmpty() ? 8 : 2) == 0;
     return new Round(
         number,
-        random.nextInt(8) == 0 ? SeededRandom.oneOf(random, 1, 1, 2, 30) : 0,
+        random.nextInt(3) == 0 ? SeededRandom.oneOf(random, 0, 0, 0, 2, 2, 3, 30) : 1,
         crowded ? plan.clients() : Math.min(plan.clients(), 1 + random.nextInt(4)),
-        SeededRandom.oneOf(random, 100, 100, 100, 50, 50, 0),
-        fault.isEmpty() && calendar.isDueKnown() && random.nextInt(8) == 0,
-        fault);
+        SeededRandom.oneOf(random, 100, 100, 50, 50, 0),
+        random.nextInt(8) == 0,
+        faults,
+        operated ? SeededRandom.oneOf(random, 0, 0, 1, 2) : 0);
   }
 
   /** Whether all hosts start at once, at peers of finite speed. */
