@@ -8,7 +8,6 @@ import io.holdfast.chaos.sim.checks.ReportModel.Span;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.locks.CommandResult;
-import io.holdfast.raft.EntryId;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,14 +21,13 @@ import java.util.function.Consumer;
 public final class RepairCheck implements Ledger.Listener {
   private static final String CHECK = "job-repair";
 
-  private record Asked(
-      Request.RepairJob request, EntryId after, long atMillis, Optional<Span> meant) {}
+  private record Asked(Request.RepairJob request, long term, long atMillis, Optional<Span> meant) {}
 
   private final SimWorld world;
   private final Cluster cluster;
   private final PeriodCheck periods;
   private final ReportCheck reports;
-  private final List<Asked> requests = new ArrayList<>();
+  private final List<Asked> undecided = new ArrayList<>();
 
   RepairCheck(SimWorld world, Cluster cluster, PeriodCheck periods, ReportCheck reports) {
     this.world = world;
@@ -41,19 +39,23 @@ public final class RepairCheck implements Ledger.Listener {
   /**
    * The leader gets this request now.
    *
-   * @param after the last entry of its log
+   * @param term the leader's
    * @return the check of its reply
    */
-  public Consumer<Reply> asks(Request.RepairJob request, EntryId after) {
+  public Consumer<Reply> asks(Request.RepairJob request, long term) {
     String lock = request.lock();
     long nowMillis = cluster.wallClocks().trueMillis();
     Optional<ReportModel> model = reports.modelOf(lock, nowMillis);
     Optional<Span> meant = model.flatMap(it -> meant(it, request.periodMillis()));
-    requests.add(new Asked(request, after, nowMillis, meant));
+    Asked asked = new Asked(request, term, nowMillis, meant);
+    undecided.add(asked);
     long changedIndex = reports.changedIndex();
     return reply -> {
       if (!(reply instanceof Reply.Failed failed)) {
         return;
+      }
+      if (failed.error().definite()) {
+        undecided.remove(asked);
       }
       if (failed.error() != ErrorCode.IN_USE
           && failed.error() != ErrorCode.INVALID_REQUEST
@@ -88,27 +90,33 @@ public final class RepairCheck implements Ledger.Listener {
   @Override
   public void applied(Ledger.Entry entry) {
     if (entry.result() instanceof CommandResult.JobRepaired result && result.periodMillis() != 0) {
-      Asked asked =
-          requests.stream()
-              .filter(
-                  it -> it.after.term() == entry.id().term() && it.after.index() < entry.index())
-              .reduce((older, newer) -> newer)
-              .orElseThrow();
-      repair(asked, result.periodMillis());
+      for (int at = undecided.size() - 1; at >= 0; at--) {
+        if (repairs(undecided.get(at), result, entry.id().term())) {
+          undecided.remove(at);
+          return;
+        }
+      }
+      world.violate(CHECK, "%s is not what any of %s may do".formatted(result, undecided));
     }
   }
 
-  /** The job may have changed since the leader chose the period. */
-  private void repair(Asked asked, long repairedMillis) {
+  /**
+   * Applies the repair to the model if this request explains it. The job may have changed since the
+   * leader chose the period, and a later leader chooses by its own time.
+   */
+  private boolean repairs(Asked asked, CommandResult.JobRepaired result, long term) {
     String lock = asked.request.lock();
     long named = asked.request.periodMillis();
-    long millis = named != 0 ? named : asked.meant.map(Span::beginMillis).orElse(0L);
-    Optional<ReportModel> model = reports.modelOf(lock, asked.atMillis);
+    boolean forwarded = term != asked.term;
+    long millis = (named != 0 || forwarded) ? named : asked.meant.map(Span::beginMillis).orElse(0L);
+    Optional<ReportModel> model =
+        reports.modelOf(lock, forwarded ? cluster.wallClocks().trueMillis() : asked.atMillis);
     Span span = model.flatMap(it -> meant(it, millis)).orElse(null);
-    if (span == null || span.beginMillis() != repairedMillis || isBlocked(lock, span)) {
-      world.violate(
-          CHECK, "%s repairs %d of %s".formatted(asked, repairedMillis, model.map(it -> it.spans)));
-      return;
+    if (span == null
+        || !lock.equals(result.lock().value())
+        || span.beginMillis() != result.periodMillis()
+        || isBlocked(lock, span)) {
+      return false;
     }
     world.coverage().mark("jobs: repaired a " + span.outcome().wireName() + " period");
     periods
@@ -118,5 +126,6 @@ public final class RepairCheck implements Ledger.Listener {
             span.endMillis(),
             model.orElseThrow().onRecord().get(0).beginMillis());
     periods.modelOf(lock).succeedByHand(model.get().lastPeriodOf(span));
+    return true;
   }
 }

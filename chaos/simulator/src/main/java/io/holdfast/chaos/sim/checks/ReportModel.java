@@ -209,7 +209,7 @@ final class ReportModel {
   }
 
   private boolean hasOutlastedItsPeriod(long startedMillis) {
-    long sinceMillis = isDueKnown() ? lastGranted : startedMillis;
+    long sinceMillis = isDueKnown() ? lastGranted : Math.max(lastGranted, startedMillis);
     return nowMillis - sinceMillis >= endOf(lastGranted) - lastGranted;
   }
 

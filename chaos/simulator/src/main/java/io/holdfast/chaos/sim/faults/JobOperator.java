@@ -53,7 +53,7 @@ public final class JobOperator {
     world.note("operator", request::toString);
     Consumer<Reply> check =
         request instanceof Request.RepairJob repair
-            ? checks.repairs().asks(repair, leader.core().lastEntry())
+            ? checks.repairs().asks(repair, leader.core().currentTerm())
             : reply -> {};
     new DirectClient("")
         .send(leader, request, check.andThen(reply -> world.note("operator", reply::toString)));
