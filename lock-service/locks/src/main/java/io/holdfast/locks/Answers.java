@@ -27,8 +27,8 @@ final class Answers {
    */
   enum Spare {
     OLD_RESPONSE,
-    OLD_KEY,
     RECENT_RESPONSE,
+    OLD_KEY,
     NOTHING
   }
 
@@ -72,10 +72,10 @@ final class Answers {
     if (longest > RECENT) {
       return Spare.OLD_RESPONSE;
     }
-    if (retained != null && retained.spareKeys() > 0) {
-      return Spare.OLD_KEY;
+    if (longest > 1) {
+      return Spare.RECENT_RESPONSE;
     }
-    return longest > 1 ? Spare.RECENT_RESPONSE : Spare.NOTHING;
+    return retained != null && retained.spareKeys() > 0 ? Spare.OLD_KEY : Spare.NOTHING;
   }
 
   private int longestWindow() {

@@ -71,14 +71,12 @@ final class ApplyStep {
   CommandResult.@Nullable LimitExceeded makeRoom(long more, @Nullable LockRecord... needed) {
     long max = state.limits.get(Limit.STATE_BYTES);
     long before = state.chargedBytes();
-    // Responses give way too, so they do not displace all idle locks.
-    long responses = Math.min(state.totalBytes() - before, max / 2);
     int left =
         Feature.EVICTION_BY_BYTES.isIn(state.level)
             ? State.FORGET_PER_LOCK_MAX * Math.max(1, needed.length)
             : 0;
     LockRecord idle = state.locks.oldestIdle();
-    while (idle != null && left > 0 && state.chargedBytes() + responses + more > max - max / 8) {
+    while (idle != null && left > 0 && state.totalBytes() + more > max - max / 8) {
       idle = forget(idle, needed);
       left--;
     }

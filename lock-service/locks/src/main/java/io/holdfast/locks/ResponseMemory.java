@@ -23,8 +23,12 @@ final class ResponseMemory {
     static final Rank NONE = new Rank(Answers.Spare.NOTHING, 0);
   }
 
+  /**
+   * Old responses go first, and then the largest session gives way. Smaller ones keep their recent
+   * responses, because evicting one also refuses the lower numbers that are still in flight.
+   */
   private static final Comparator<SessionRecord> SESSION_ORDER =
-      Comparator.comparing((SessionRecord it) -> it.rank.spare())
+      Comparator.comparing((SessionRecord it) -> it.rank.spare() != Answers.Spare.OLD_RESPONSE)
           .thenComparingLong(it -> -it.rank.units())
           .thenComparingLong(it -> it.id);
 

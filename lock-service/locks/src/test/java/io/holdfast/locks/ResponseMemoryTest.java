@@ -109,7 +109,7 @@ class ResponseMemoryTest {
     Snapshots.restore(on.machine, Snapshots.bytes(on.machine));
     for (Replica it : all) {
       assertThat(on.apply(it.acquire(it.requests - 1))).isInstanceOf(CommandResult.Repeated.class);
-      for (int age = 3; age < 256; age += 2) {
+      for (int age = 3; age < (form == Form.GENERATED ? 256 : it.requests); age += 2) {
         assertThat(on.apply(it.acquire(it.requests - age)))
             .isInstanceOfAny(CommandResult.Repeated.class, CommandResult.RequestTooOld.class);
       }
@@ -150,6 +150,31 @@ class ResponseMemoryTest {
     replicas("app", Form.NUMBER, 20, 300);
 
     assertThat(on.apply(script.acquire(2))).isInstanceOf(CommandResult.RequestTooOld.class);
+  }
+
+  @Test
+  void freeLocksAreEvictedBeforeAnyResponse() {
+    long batch = on.open();
+    for (int number = 1; bytes() < LIMIT * 3 / 4; number++) {
+      Request request = new Request(batch, RequestId.of(number), number);
+      on.acquire(request, "free/" + number, AcquireMode.exclusive());
+    }
+    on.close(batch);
+
+    for (Replica it : replicas("app", Form.NUMBER, 5, 500)) {
+      assertThat(on.apply(it.acquire(2))).isInstanceOf(CommandResult.Repeated.class);
+    }
+  }
+
+  @Test
+  void textIdsOfOtherSessionsDoNotRefuseARequestThatWasOvertaken() {
+    Replica library = new Replica("app", Form.NUMBER);
+    Command overtaken = library.acquire(++library.requests);
+    library.lockAndRelease();
+
+    replicas("app", Form.TEXT, 4, 4_200);
+
+    assertThat(on.apply(overtaken)).isInstanceOf(CommandResult.Granted.class);
   }
 
   @ParameterizedTest
