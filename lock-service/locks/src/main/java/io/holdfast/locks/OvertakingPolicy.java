@@ -29,7 +29,7 @@ public final class OvertakingPolicy {
   private static final long NEVER = Long.MAX_VALUE;
   private static final int COMMANDS_MAX = 256;
 
-  /** A look at more holds and queue entries than this delays the next one. */
+  /** A look at more holds and queue entries than this, or at a slice, delays the next one. */
   private static final int CHEAP_STEPS = 2_000;
 
   /** Multi-locks that one look follows. With more of them, a pass takes several looks. */
@@ -115,7 +115,8 @@ public final class OvertakingPolicy {
         chosen.add(new Command.Overtake(wait.requester.session().id, wait.request));
       }
     }
-    restNanos = nesting.steps > CHEAP_STEPS ? nesting.steps * REST_NANOS_PER_STEP : 0;
+    boolean isCheap = passedUpTo == 0 && nesting.steps <= CHEAP_STEPS;
+    restNanos = isCheap ? 0 : nesting.steps * REST_NANOS_PER_STEP;
     return chosen;
   }
 

@@ -45,6 +45,21 @@ class WalkCostTest {
     assertThat(new Filled(10 * SIZE).evict()).isLessThan(2 * new Filled(SIZE).evict());
   }
 
+  @Test
+  void theSearchForOvertakersRestsBetweenItsSlices() {
+    Machine on = new Machine().checkingEvery(9_973);
+    on.apply(new Command.Activate(CommandCodec.LEVEL_MAX));
+    for (int at = 0; at < 1_500; at++) {
+      on.lock(on.open(), "a" + at);
+      on.lockAll(on.open(), "a" + at, "b" + at);
+    }
+    OvertakingPolicy policy = new OvertakingPolicy(on.machine);
+
+    assertThat(policy.takeDue(0)).isEmpty();
+
+    assertThat(policy.untilDueNanos(0)).isBetween(1_000_000L, 10_000_000L);
+  }
+
   /** Sessions that hold one lock each. */
   private static final class Filled {
     private final StepCounter counter = new StepCounter();
