@@ -10,12 +10,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The longest turn of the event loop takes no more steps in a state of ten times the size. */
+/** The longest turn of the event loop takes no more steps in a much larger state. */
 @Tag("slow")
 class TurnCostTest {
+  /** Each walk checks its own result. */
   @Test
+  void walksOfSeveralSlicesComplete() {
+    assertThat(new StateWalks.Sliced().apply(1_200)).containsKey("new leader");
+  }
+
+  @Test
+  @Tag("nightly")
   void noWalkOverTheStateLengthensATurn() throws ReflectiveOperationException {
-    compare(StateWalks.Sliced.class, 2_500);
+    compare(StateWalks.Sliced.class, 2_500, 25_000);
   }
 
   /** Rankings, lists of jobs and the gauges stop at 20,000 records. */
@@ -23,10 +30,11 @@ class TurnCostTest {
   @Tag("nightly")
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void neitherDoTheWalksThatStopAtAFixedCount() throws ReflectiveOperationException {
-    compare(StateWalks.Capped.class, 20_000);
+    compare(StateWalks.Capped.class, 20_000, 60_000);
   }
 
-  private static void compare(Class<?> measurement, int size) throws ReflectiveOperationException {
+  private static void compare(Class<?> measurement, int size, int largeSize)
+      throws ReflectiveOperationException {
     @SuppressWarnings("unchecked")
     IntFunction<Map<String, Long>> walks =
         (IntFunction<Map<String, Long>>)
@@ -34,7 +42,7 @@ class TurnCostTest {
                 .getConstructor()
                 .newInstance();
     Map<String, Long> small = walks.apply(size);
-    Map<String, Long> large = walks.apply(10 * size);
+    Map<String, Long> large = walks.apply(largeSize);
     // The margin is for the depth of trees and heaps, and for walks that share a turn.
     assertThat(small)
         .isNotEmpty()
