@@ -253,6 +253,7 @@ class HoldsTest {
   @Tag("slow")
   void locksThatNobodyUsesMakeRoomForWhatIsUsed() {
     m.limit(Limit.STATE_BYTES, 1L << 20);
+    m.limit(Limit.CACHED_ANSWERS, 128); // With these names, 1,024 would fill the state alone.
     String name = "x".repeat(400);
     for (int at = 0; at < 1_500; at++) {
       CommandResult granted = acquire(x, name + at, 0, null);
