@@ -44,6 +44,7 @@ record PeriodWorkload() implements Workload {
 
   private static final long LATE_MILLIS_MAX = 4000;
   private static final long EARLY_MILLIS_MAX = 600;
+  private static final long RETRY_DELAY_MILLIS_MAX = 2000;
   private static final long WORK_NANOS_MAX = 200_000_000;
   private static final Duration STANDBY = Duration.ofSeconds(5);
   private static final double OPERATIONS_PER_ROUND = 2;
@@ -210,9 +211,20 @@ record PeriodWorkload() implements Workload {
         PeriodLock lock = open.lock(tick.job()).oncePer(named(tick));
         Map<String, Object> asked = new TreeMap<>(Map.of("period", tick.period()));
         if (random.nextInt(4) == 0) {
-          int limit = 1 + random.nextInt(2);
+          int limit = 1 + random.nextInt(3);
           lock = lock.maxAttempts(limit);
           asked.put("maxAttempts", limit);
+        }
+        if (random.nextInt(4) == 0) {
+          // The next period ends a delay that is longer than its own.
+          long millis = 1 + random.nextLong(RETRY_DELAY_MILLIS_MAX);
+          lock = lock.retryDelay(Duration.ofMillis(millis));
+          asked.put("retryDelayMillis", millis);
+        }
+        if (random.nextInt(4) == 0) {
+          long millis = 1 + random.nextLong(2 * tick.length().toMillis());
+          lock = lock.lateAfter(Duration.ofMillis(millis));
+          asked.put("lateAfterMillis", millis);
         }
         if (random.nextBoolean()) {
           lock = lock.standBy();
@@ -239,8 +251,15 @@ record PeriodWorkload() implements Workload {
             tick.length().equals(Duration.ofDays(1)) && random.nextBoolean()
                 ? JobPeriod.cron("@daily", ZoneOffset.UTC)
                 : JobPeriod.every(tick.length(), ZoneOffset.UTC);
+        JobPeriod instant = JobPeriod.beginningAt(tick.beginning());
+        if (random.nextBoolean()) {
+          instant =
+              instant
+                  .next(tick.beginning().plus(tick.length()))
+                  .describedAs("every " + tick.length());
+        }
         return random.nextBoolean()
-            ? JobPeriod.beginningAt(tick.beginning())
+            ? instant
             : calendar.at(tick.beginning().plusMillis(lateMillis));
       }
 
@@ -272,6 +291,9 @@ record PeriodWorkload() implements Workload {
         Run run = new Run(tick.period(), lease.attempt(), lease.token(), outcome);
         OpenOperation call =
             invoke(PeriodModel.END, Call.RELEASE, tick, new TreeMap<>(run.fields()));
+        if (random.nextBoolean()) {
+          lease.reportExitCode(outcome.equals(PeriodModel.SUCCEEDED) ? 0 : 1 + random.nextInt(255));
+        }
         CompletableFuture<Void> release =
             switch (outcome) {
               case PeriodModel.SUCCEEDED -> lease.succeedAsync();
