@@ -538,11 +538,16 @@ final class Replies {
     return context.machine().session(session).map(view -> ShortText.of(view.metadata())).orElse("");
   }
 
-  /** Names a holder that has no period, and so is in no record, as if it were a run. */
+  /** Names the present holder if the skip names no run. One that is no attempt gets no period. */
   Skip withHolder(String lock, Skip skip) {
     List<Holder> holders = skip.run() == null ? holdersOf(lock) : List.of();
     if (holders.isEmpty()) {
       return skip;
+    }
+    Run last =
+        context.machine().job(LockName.of(lock)).map(it -> it.record().lastAttempt()).orElse(null);
+    if (last != null && last.outcome() == RunOutcome.RUNNING) {
+      return skip.by(last);
     }
     Holder holder = holders.get(0);
     long started = Math.max(0, context.wallMillis() - holder.heldMillis());

@@ -67,6 +67,18 @@ class PeriodLockTest {
   }
 
   @Test
+  void aStandbyWhoseRetryDelayTheNextPeriodEndsIsToldOfThatAttempt() throws Exception {
+    PeriodLock yesterday = one.lock(NAME).oncePer(NIGHTLY.at(TONIGHT.minus(DAY)));
+    yesterday.retryDelay(HOUR).acquire(HOUR).lease().release();
+    var standby = yesterday.acquireAsync(DAY);
+    holdfast.advance(Duration.ofSeconds(1));
+
+    assertThat(job(two).acquire(HOUR).granted()).isTrue();
+
+    assertThat(standby.get().run().orElseThrow().period()).contains(TONIGHT);
+  }
+
+  @Test
   void jobsAreListedByPrefixInPages() throws Exception {
     for (String name : List.of("jobs/c", "jobs/a", "jobs/b", "other/a")) {
       assertThat(one.lock(name).oncePer(NIGHTLY).run(HOUR, lease -> {}).granted()).isTrue();

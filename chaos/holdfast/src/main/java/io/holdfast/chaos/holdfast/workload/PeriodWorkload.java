@@ -140,6 +140,8 @@ record PeriodWorkload() implements Workload {
     }
     result
         .run()
+        // During a retry delay the lock is taken, but by no attempt.
+        .filter(it -> it.period().isPresent() || result.status() != PeriodResult.Status.RUNNING)
         .map(
             it ->
                 new Run(

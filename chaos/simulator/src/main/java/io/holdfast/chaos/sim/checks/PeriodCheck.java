@@ -144,12 +144,22 @@ public final class PeriodCheck {
       world.violate(CHECK, start + " is told: " + result);
     } else if (start.refusals.stream().anyMatch(it -> isShownAs(it, told))) {
       world.coverage().mark("period: told " + told.reason().wireName());
+    } else if (namesALaterHolder(start, told)) {
+      world.coverage().mark("period: told of an attempt that began after the skip");
     } else if (told.equals(new Refusal(Skip.Reason.RUNNING, null)) && mayBeWithdrawn(start)) {
       world.coverage().exempt("period-answer: overdue wait withdrawn by its client");
     } else {
       world.violate(
           CHECK, "%s is told: %s; the log says %s".formatted(start, result, start.refusals));
     }
+  }
+
+  /** If no attempt ran when the wait ended, the response names one that runs when it is sent. */
+  private boolean namesALaterHolder(JobStart start, Refusal told) {
+    return start.refusals.contains(new Refusal(Skip.Reason.RUNNING, null))
+        && modelOf(start.lock).grants().stream()
+            .map(it -> new Refusal(Skip.Reason.RUNNING, it.ended(RunOutcome.RUNNING)))
+            .anyMatch(it -> isShownAs(it, told));
   }
 
   /** The response to a withdrawal names no holder to a principal. */
