@@ -39,7 +39,7 @@ final class RepairJobCommand extends OneCallCommand<Reply.JobRepaired> {
       names = "--period",
       paramLabel = "TIME",
       description =
-          "The period, as 'holdfast jobs --history' prints it. Default: the newest one that"
+          "A time in the period, or in a gap, which is repaired as a whole. Default: the newest one that"
               + " failed, was missed or is late. Naming a pending one cancels its run, with a warning.")
   private @Nullable String period;
 
