@@ -1,5 +1,6 @@
 package io.holdfast.server.transport;
 
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -43,7 +44,8 @@ final class TlsPeerConnection extends TcpConnection implements PeerConnection {
     certificates.require(tls, link.peer());
     TurnTakingSocket plain = (TurnTakingSocket) sock;
     out = super.createDataOutputStream(plain.inTurn(tls.getOutputStream()));
-    in = createDataInputStream(plain.inTurn(tls.getInputStream()));
+    // No buffer: one that is closed during a read fails in a way that JGroups logs as a fault.
+    in = new DataInputStream(plain.inTurn(tls.getInputStream()));
     shakingHands = false;
     established = true;
     start(); // reads, to notice when the other side closes
