@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.raft.spi.StateMachine.SnapshotView;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,9 @@ final class StateView implements SnapshotView {
   private int skipsLeft;
   private boolean closed;
 
+  /** The live locks after {@link #lastLock}. The table may change between two pieces. */
+  private @Nullable Iterator<LockRecord> liveLocks;
+
   StateView(State state) {
     this.state = state;
     this.format = new SnapshotFormat(state.level, state.time.reading());
@@ -89,6 +93,7 @@ final class StateView implements SnapshotView {
     }
     byte[] chunk = new byte[bytesMax];
     int filled = 0;
+    liveLocks = null;
     skipsLeft = bytesMax / BYTES_PER_SKIP;
     while (filled < bytesMax && skipsLeft > 0 && (frameAt < frame.length || nextFrame())) {
       int moved = Math.min(bytesMax - filled, frame.length - frameAt);
@@ -161,7 +166,11 @@ final class StateView implements SnapshotView {
 
   private byte @Nullable [] nextLock() {
     LockName firstKept = keptLocks.isEmpty() ? null : keptLocks.firstKey();
-    for (LockRecord live : state.locks.from(lastLock, false)) {
+    if (liveLocks == null) {
+      liveLocks = state.locks.from(lastLock, false).iterator();
+    }
+    while (liveLocks.hasNext()) {
+      LockRecord live = liveLocks.next();
       if (firstKept != null && live.name.compareTo(firstKept) >= 0) {
         break;
       }
@@ -178,6 +187,7 @@ final class StateView implements SnapshotView {
       return null;
     }
     lockCount++;
+    liveLocks = null;
     lastLock = firstKept.value();
     return keptLocks.remove(firstKept);
   }
