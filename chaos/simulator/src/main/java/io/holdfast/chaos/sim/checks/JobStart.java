@@ -43,6 +43,9 @@ public final class JobStart {
   /** The log's other answers; several if it asked again in another session. */
   final List<PeriodModel.Refusal> refusals = new ArrayList<>();
 
+  /** The last token of the job at the first refusal. */
+  long tokenAtRefusal;
+
   /** When the log refused its latest request; 0 if it has not. */
   long refusedNanos;
 

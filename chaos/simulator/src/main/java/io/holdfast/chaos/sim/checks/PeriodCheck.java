@@ -158,6 +158,7 @@ public final class PeriodCheck {
   private boolean namesALaterHolder(JobStart start, Refusal told) {
     return start.refusals.contains(new Refusal(Skip.Reason.RUNNING, null))
         && modelOf(start.lock).grants().stream()
+            .filter(it -> it.token() > start.tokenAtRefusal)
             .map(it -> new Refusal(Skip.Reason.RUNNING, it.ended(RunOutcome.RUNNING)))
             .anyMatch(it -> isShownAs(it, told));
   }

@@ -279,6 +279,10 @@ final class PeriodLog implements Ledger.Listener {
 
   private void answer(Asked asked, Refusal refusal) {
     JobStart start = starts.apply(asked);
+    if (start.refusals.isEmpty()) {
+      start.tokenAtRefusal =
+          modelOf(asked).grants().stream().mapToLong(PeriodModel.Try::token).max().orElse(0);
+    }
     start.refusals.add(refusal);
     start.refusedNanos = world.now();
   }

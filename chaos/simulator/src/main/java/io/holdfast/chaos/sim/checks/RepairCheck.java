@@ -1,6 +1,5 @@
 package io.holdfast.chaos.sim.checks;
 
-import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.chaos.sim.checks.PeriodModel.Try;
@@ -57,9 +56,7 @@ public final class RepairCheck implements Ledger.Listener {
       if (failed.error().definite()) {
         undecided.remove(asked);
       }
-      if (failed.error() != ErrorCode.IN_USE
-          && failed.error() != ErrorCode.INVALID_REQUEST
-          && failed.error() != ErrorCode.NOT_FOUND) {
+      if (failed.error().retryable() || !failed.error().definite()) {
         world.coverage().exempt("job-repair: no decision, " + failed.error().wireName());
       } else if (reports.changedIndex() != changedIndex) {
         world.coverage().exempt("job-repair: refused while the job changed");
