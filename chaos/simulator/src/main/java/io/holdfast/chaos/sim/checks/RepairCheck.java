@@ -6,10 +6,13 @@ import io.holdfast.chaos.sim.checks.PeriodModel.Try;
 import io.holdfast.chaos.sim.checks.ReportModel.Span;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
+import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.PeriodClaim;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -79,6 +82,11 @@ public final class RepairCheck implements Ledger.Listener {
         : model.spanOf(millis).filter(it -> !it.isSettled());
   }
 
+  private boolean canGrow(String lock, Span span) {
+    return span.beginMillis()
+        > Objects.requireNonNull(periods.modelOf(lock).lastAttempt()).periodMillis();
+  }
+
   private boolean isBlocked(String lock, Span span) {
     Try running = periods.modelOf(lock).running();
     return running != null && running.periodMillis() <= span.beginMillis();
@@ -88,7 +96,7 @@ public final class RepairCheck implements Ledger.Listener {
   public void applied(Ledger.Entry entry) {
     if (entry.result() instanceof CommandResult.JobRepaired result && result.periodMillis() != 0) {
       for (int at = undecided.size() - 1; at >= 0; at--) {
-        if (repairs(undecided.get(at), result, entry.id().term())) {
+        if (repairs(undecided.get(at), result, entry)) {
           undecided.remove(at);
           return;
         }
@@ -101,10 +109,11 @@ public final class RepairCheck implements Ledger.Listener {
    * Applies the repair to the model if this request explains it. The job may have changed since the
    * leader chose the period, and a later leader chooses by its own time.
    */
-  private boolean repairs(Asked asked, CommandResult.JobRepaired result, long term) {
+  private boolean repairs(Asked asked, CommandResult.JobRepaired result, Ledger.Entry entry) {
+    PeriodClaim through = Objects.requireNonNull(((Command.RepairJob) entry.command()).through());
     String lock = asked.request.lock();
     long named = asked.request.periodMillis();
-    boolean forwarded = term != asked.term;
+    boolean forwarded = entry.id().term() != asked.term;
     long millis = (named != 0 || forwarded) ? named : asked.meant.map(Span::beginMillis).orElse(0L);
     Optional<ReportModel> model =
         reports.modelOf(lock, forwarded ? cluster.wallClocks().trueMillis() : asked.atMillis);
@@ -112,6 +121,9 @@ public final class RepairCheck implements Ledger.Listener {
     if (span == null
         || !lock.equals(result.lock().value())
         || span.beginMillis() != result.periodMillis()
+        // Two requests can mean one gap, which has grown between them.
+        || !span.contains(through.periodMillis())
+        || (model.orElseThrow().lastPeriodOf(span) > through.periodMillis() && canGrow(lock, span))
         || isBlocked(lock, span)) {
       return false;
     }
