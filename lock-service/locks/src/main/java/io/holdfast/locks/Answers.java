@@ -256,7 +256,7 @@ final class Answers {
 
   /** Moves all entries to the front, into longer arrays unless half of the room is free. */
   private void makeRoom() {
-    resize(size * 2 < sequences.length ? sequences.length : Math.max(2, sequences.length * 2));
+    resize(Math.max(2, size * 2 <= sequences.length ? sequences.length : sequences.length * 2));
   }
 
   private void resize(int capacity) {

@@ -149,11 +149,16 @@ class AgeingIT {
     Members.await(
         "peer 1 to lead",
         () -> {
-          if (system.leader() != LEADER) {
+          if (!leads()) {
             system.admin(LEADER).transferLeadership("peer-" + (LEADER + 1));
           }
-          return system.leader() == LEADER;
+          return leads();
         });
+  }
+
+  /** Not by {@link Holdfast#leader}, which leaves an idle connection on the peer at each call. */
+  private boolean leads() throws InterruptedException {
+    return system.metric(LEADER, "holdfast_peer_leader") == 1;
   }
 
   /** Returns the least disk space that each measured member used meanwhile. */
