@@ -72,6 +72,12 @@ class JobsSeedsTest {
             "period: unconfirmed grant ended without a release");
   }
 
+  @Test
+  @Tag("slow")
+  void aStandbyThatIsClosedDuringAFailoverLeavesNoWaitBehind() {
+    clean(SimAttack.JOBS.run(3157, SimOptions.DRAWN));
+  }
+
   private static Coverage clean(SimOutcome outcome) {
     assertThat(outcome.violation())
         .as("%s --attacks jobs", SimFailure.replay(outcome.seed(), outcome.options()))

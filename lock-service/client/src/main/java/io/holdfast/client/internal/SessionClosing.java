@@ -9,6 +9,7 @@ import io.holdfast.api.RunOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,10 @@ final class SessionClosing {
           }
         };
     Supplier<Request> useUp = () -> EarlierAttempts.useUp(session.id(), id, lock);
-    firstSteps.add(mayArrive ? () -> send(useUp, reply -> cancel.run(), cancelIfItRan) : cancel);
+    // That the acquire has the id is final, even if an earlier attempt to use it up got no answer.
+    Predicate<CallFailure> isTaken = it -> it.detail().error() == ErrorCode.INVALID_REQUEST;
+    firstSteps.add(
+        mayArrive ? () -> send(useUp, reply -> cancel.run(), cancelIfItRan, isTaken) : cancel);
   }
 
   /** Sends all that was added at once, and closes the session after the last answer. */
@@ -91,6 +95,14 @@ final class SessionClosing {
 
   private void send(
       Supplier<Request> request, Consumer<Reply> onReply, Consumer<CallFailure> onRefusal) {
+    send(request, onReply, onRefusal, doubtful -> false);
+  }
+
+  private void send(
+      Supplier<Request> request,
+      Consumer<Reply> onReply,
+      Consumer<CallFailure> onRefusal,
+      Predicate<CallFailure> isFinal) {
     unanswered++;
     submit(
         request,
@@ -103,7 +115,7 @@ final class SessionClosing {
 
           @Override
           public void failed(CallFailure failure) {
-            if (failure.kind() == CallFailure.Kind.REFUSED) {
+            if (failure.kind() == CallFailure.Kind.REFUSED || isFinal.test(failure)) {
               onRefusal.accept(failure);
             } else {
               unsettled = failure;
