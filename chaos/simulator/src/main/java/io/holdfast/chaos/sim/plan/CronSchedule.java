@@ -134,7 +134,9 @@ final class CronSchedule implements LocalSchedule {
     }
     shortestMillis = Math.min(lengths.getMin(), DAY_MILLIS + times.first() - times.last());
     even =
-        lengths.getMin() == lengths.getMax() && lengths.getMin() <= 7 * DAY_MILLIS
+        dates.length > 0
+                && lengths.getMin() == lengths.getMax()
+                && lengths.getMin() <= 7 * DAY_MILLIS
             ? Every.through(dates[0] * DAY_MILLIS + times.first(), lengths.getMin())
             : null;
     // cron(8) makes up for a change of the clocks unless the minute or the hour is a wildcard.
