@@ -61,6 +61,8 @@ record PeriodWorkload() implements Workload {
   /** A field, because a logger that nobody refers to loses its filter. */
   private static final Logger CLIENT_LOG = Logger.getLogger("io.holdfast.client");
 
+  private static final Logger SCHEDULE_LOG = Logger.getLogger("io.holdfast.client.schedule");
+
   @Override
   public String name() {
     return PeriodModel.NAME;
@@ -113,6 +115,7 @@ record PeriodWorkload() implements Workload {
     // The hosts are late on purpose, so the client's warnings about these jobs would bury the
     // run's.
     CLIENT_LOG.setFilter(it -> !String.valueOf(it.getMessage()).contains("'" + context.prefix()));
+    SCHEDULE_LOG.setFilter(CLIENT_LOG.getFilter());
     return new Hosts(context);
   }
 
