@@ -4,7 +4,7 @@ package io.holdfast.api;
 public enum JobState implements WireNamed {
   /** Its last attempt failed, and nobody is retrying. */
   FAILING,
-  /** Its due time and its grace have passed without a success, and no first attempt runs. */
+  /** Its grace has passed without a success, and no first or overrunning attempt runs. */
   LATE,
   /** Its run has outlasted its period. */
   OVERRUNNING,

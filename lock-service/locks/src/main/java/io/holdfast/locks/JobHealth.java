@@ -26,8 +26,8 @@ public record JobHealth(LockName lock, JobState state, boolean hasMissed, long d
     boolean isUndone = !isRunning && last.outcome() != RunOutcome.SUCCEEDED;
     boolean hasFailed = isUndone && job.attemptsOf(last.periodMillis()) > 0;
     boolean isRetry = isRunning && last.attempt() > 1;
-    long oldestDue = isUndone || isRetry ? last.periodMillis() : timing.nextMillis();
-    long due = timing.isDueKnown() ? oldestDue : 0;
+    long unstarted = isUndone && !hasFailed ? last.periodMillis() : timing.nextMillis();
+    long due = timing.isDueKnown() ? unstarted : 0;
     // A record of feature level 8 has no timing, and gets none if its job never runs again. If it
     // is overdue, a run is late, but only a calendar (which has a zone) says that a period ended.
     boolean isOldAndOverdue = job.packed() == null && job.record().isOverdue(now);
@@ -35,7 +35,7 @@ public record JobHealth(LockName lock, JobState state, boolean hasMissed, long d
     // A failure shows that the period is due, even if the schedule does not say since when.
     boolean isLate =
         (hasFailed || isRetry)
-            ? hasPassed(oldestDue + timing.graceMillis(), now)
+            ? hasPassed(last.periodMillis() + timing.graceMillis(), now)
             : !isRunning && (timing.isLate(due, now) || (isOldAndOverdue && !hasCalendar));
     boolean hasMissed =
         hasPassed(isUndone ? timing.nextMillis() : timing.followingEndMillis(), now)
@@ -44,10 +44,10 @@ public record JobHealth(LockName lock, JobState state, boolean hasMissed, long d
     JobState state;
     if (hasFailed && !hasStandby(lock)) {
       state = JobState.FAILING;
-    } else if (isLate) {
-      state = JobState.LATE;
     } else if (isRunning && hasPassed(timing.nextMillis(), now - allowedDelay(timing, last))) {
       state = JobState.OVERRUNNING;
+    } else if (isLate) {
+      state = JobState.LATE;
     } else if (hasMissed) {
       state = JobState.MISSED;
     } else {

@@ -79,7 +79,7 @@ class JobServiceTest {
     on.client.call(Reply.Queued.class, standby);
     on.end(retry, 1);
     assertThat(on.status().state()).isEqualTo(JobState.LATE);
-    assertThat(on.status().dueMillis()).isEqualTo(naming.equals("every") ? 0 : MONDAY);
+    assertThat(on.status().dueMillis()).isEqualTo(naming.equals("cron") ? MONDAY + 24 * HOUR : 0);
     on.client.awaitEvent(Event.Granted.class);
     assertThat(on.status().state()).isEqualTo(JobState.LATE);
     on.end(on.client.call(Reply.Granted.class, standby), 0);

@@ -170,10 +170,10 @@ final class ReportModel {
             .isPresent();
     if (failed && !hasStandby) {
       return JobState.FAILING;
-    } else if (spans.stream().anyMatch(this::isLate) && (running == null || running.number() > 1)) {
-      return JobState.LATE;
     } else if (running != null && hasOutlastedItsPeriod(startedMillis)) {
       return JobState.OVERRUNNING;
+    } else if (spans.stream().anyMatch(this::isLate) && (running == null || running.number() > 1)) {
+      return JobState.LATE;
     } else if (history.stream().anyMatch(this::isMissed)) {
       return JobState.MISSED;
     }
@@ -184,11 +184,11 @@ final class ReportModel {
     return calendar.isDueKnown() || job.lateAfterMillis() != 0;
   }
 
-  /** When the oldest run that is still expected is due; {@link #UNKNOWN} if nobody has said so. */
+  /** When the next first attempt is due; {@link #UNKNOWN} if nobody has said so. */
   long dueMillis() {
     return isDueKnown()
         ? spans.stream()
-            .filter(this::isExpected)
+            .filter(it -> isExpected(it) && it.attempts() == 0)
             .map(Span::beginMillis)
             .findFirst()
             .orElse(newest().endMillis)
