@@ -117,7 +117,11 @@ class UpgradeIT {
       assertThat(client.applyAsLong("acquire", "throughout")).isEqualTo(2);
       assertTriesRecallCachedLocks(endpoints, client, "upgraded");
       if (hasPeriods) {
-        assertJobGainsItsHistory();
+        // A release without histories remembers only the last of its two runs.
+        assertJobGainsItsHistory(
+            release.equals(LAST)
+                ? new String[] {"succeeded", "succeeded", "succeeded", "missed"}
+                : new String[] {"succeeded", "succeeded", "missed"});
       }
       peers.get(0).await("all peers have the same state", this::digestsAreEqual);
     }
@@ -149,7 +153,7 @@ class UpgradeIT {
         () -> peer.post("/v1/locks/job/release", release).status() == 200);
   }
 
-  private void assertJobGainsItsHistory() throws Exception {
+  private void assertJobGainsItsHistory(String[] outcomes) throws Exception {
     Peer peer = peers.get(0);
     peer.await(
         "level 10 is in force",
@@ -161,7 +165,7 @@ class UpgradeIT {
                 .json()
                 .at("/jobs/0/periods")
                 .findValuesAsText("outcome"))
-        .startsWith("succeeded", "succeeded", "missed");
+        .startsWith(outcomes);
   }
 
   private static HoldfastClient currentClient(String[] endpoints) {
