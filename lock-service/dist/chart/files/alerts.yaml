@@ -174,12 +174,12 @@ groups:
           description: The last attempt failed, and nobody is retrying. See 'holdfast jobs --check'.
           runbook_url: docs/monitoring.md#holdfastjobfailing
 
-      # A late job is failing from the end of an attempt until its host asks again, which must not reset this alert.
+      # A late job is failing between two attempts, and overrunning in a retry after its period. Neither resets this alert.
       - alert: HoldfastJobLate
         expr: >-
           max by (job, lock) ((holdfast_peer_jobs_in_trouble{state="late"} > 0
           or max_over_time(holdfast_peer_jobs_in_trouble{state="late"}[2m])
-          and ignoring (state) holdfast_peer_jobs_in_trouble{state="failing"} > 0)
+          and ignoring (state) holdfast_peer_jobs_in_trouble{state=~"failing|overrunning"} > 0)
           unless on (job, peer) (holdfast_peer_leader == 0 and on (job) holdfast_peer_leader == 1)) > 0
         for: 1m
         labels:
