@@ -78,6 +78,9 @@ final class TurnTakingSocket extends Socket {
     }
 
     @Override
+    public abstract int read(byte[] bytes, int offset, int length) throws IOException;
+
+    @Override
     public int read() throws IOException {
       byte[] one = new byte[1];
       return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
