@@ -83,6 +83,15 @@ public record Timing(
     return TimeUnit.MILLISECONDS.toNanos(electionTimeoutMaxMillis);
   }
 
+  /**
+   * A connection that delivers nothing for this time is replaced. It is at least a second, so that
+   * TCP can repeat a lost packet.
+   */
+  public long silenceNanos() {
+    return Math.max(
+        TimeUnit.SECONDS.toNanos(1), electionTimeoutMinNanos() + electionTimeoutMaxNanos());
+  }
+
   public long commitNotifyNanos() {
     return TimeUnit.MICROSECONDS.toNanos(commitNotifyMicros);
   }

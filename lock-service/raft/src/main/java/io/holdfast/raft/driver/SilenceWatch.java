@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Looks after peers that should send something and do not. First this peer introduces itself,
@@ -21,8 +20,6 @@ import java.util.concurrent.TimeUnit;
  * need not speak to each other, such as two followers, keep their connection.
  */
 final class SilenceWatch {
-  private static final long SILENCE_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   private static final int HEARTBEATS_UNTIL_INTRODUCTION = 2;
 
   private final RaftCore core;
@@ -35,7 +32,7 @@ final class SilenceWatch {
   SilenceWatch(RaftCore core, Transport transport, Timing timing, long nowNanos) {
     this.core = core;
     this.transport = transport;
-    this.silenceNanos = Math.max(SILENCE_MIN_NANOS, 2 * timing.heartbeatNanos());
+    this.silenceNanos = timing.silenceNanos();
     this.checkNanos = timing.heartbeatNanos();
     this.nextCheckNanos = nowNanos;
   }

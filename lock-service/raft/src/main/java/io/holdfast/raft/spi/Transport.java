@@ -21,6 +21,12 @@ public interface Transport extends AutoCloseable {
      * This is only a hint: it may be wrong, late or missing.
      */
     void disconnected(PeerId peer);
+
+    /**
+     * Another part of an unfinished message from or to {@code peer} was delivered, so the link is
+     * slow and not silent. Called about once per heartbeat at most. This is only a hint, too.
+     */
+    default void progressed(PeerId peer) {}
   }
 
   /** Starts to deliver. Called once, before any other method. */
@@ -42,7 +48,10 @@ public interface Transport extends AutoCloseable {
     return 0;
   }
 
-  /** Closes the connection to a silent peer without writing to it; the next send reconnects. */
+  /**
+   * Closes the connection to a silent peer without writing to it; the next send reconnects. A
+   * transport may keep a connection that it is still opening, or that it knows to deliver.
+   */
   void drop(PeerId peer);
 
   @Override
