@@ -57,8 +57,8 @@ final class Admission {
           "requestsInFlight",
           Integer.toString(shareMax),
           share.client()
-              + " has reached the per-client limit of requests in flight; read pending"
-              + " responses first");
+              + " has reached the per-client limit of requests in flight"
+              + " (limit.share-percent of limit.requests-in-flight); read pending responses first");
     }
     if (requests.addAndGet(count) > bounds.requestsInFlight()) {
       requestsEnded(share, count);
@@ -66,8 +66,8 @@ final class Admission {
           ErrorCode.OVERLOADED,
           "requestsInFlight",
           Integer.toString(bounds.requestsInFlight()),
-          "this peer has reached its limit of requests in flight; retry later or"
-              + " use another peer");
+          "this peer has reached its limit of requests in flight (limit.requests-in-flight);"
+              + " retry later or use another peer");
     }
     return null;
   }
@@ -108,8 +108,8 @@ final class Admission {
         ErrorCode.OVERLOADED,
         "requestsInFlight",
         Integer.toString(bounds.requestsPerConnection()),
-        "this connection has reached its limit of requests in flight; read"
-            + " pending responses first");
+        "this connection has reached its limit of requests in flight"
+            + " (limit.requests-per-connection); read pending responses first");
   }
 
   /** The refusal for a full mailbox of the peer. */

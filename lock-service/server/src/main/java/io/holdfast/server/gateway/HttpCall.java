@@ -1,5 +1,6 @@
 package io.holdfast.server.gateway;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Names;
 import io.holdfast.api.ProtocolCodec;
@@ -16,6 +17,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -369,7 +371,11 @@ final class HttpCall extends LoopClient {
     }
     int status = problem.status();
     byte[] body = ProtocolCodec.encodeProblem(problem.failure(), status);
-    end(status, PROBLEM, Buffer.buffer(body));
+    boolean isOverload = problem.failure().error() == ErrorCode.OVERLOADED;
+    respond(
+        isOverload ? OverloadResponse::setHead : it -> it.setStatusCode(status),
+        PROBLEM,
+        Buffer.buffer(body));
   }
 
   /** Answers a HEAD request for a body that would be streamed, and so has no known length. */
@@ -379,6 +385,11 @@ final class HttpCall extends LoopClient {
 
   /** Answers, and forgets the call. Does nothing the second time. */
   void end(int status, CharSequence contentType, @Nullable Buffer body) {
+    respond(it -> it.setStatusCode(status), contentType, body);
+  }
+
+  private void respond(
+      Consumer<HttpServerResponse> head, CharSequence contentType, @Nullable Buffer body) {
     if (state == State.ENDED) {
       return;
     }
@@ -388,7 +399,7 @@ final class HttpCall extends LoopClient {
     if (response.closed() || response.ended()) {
       return;
     }
-    response.setStatusCode(status);
+    head.accept(response);
     response.putHeader(HttpHeaders.CONTENT_TYPE, contentType);
     response.putHeader(HttpHeaders.CACHE_CONTROL, NO_STORE);
     boolean close = connection.isClosing() || unread;

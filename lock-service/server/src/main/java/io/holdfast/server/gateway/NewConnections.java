@@ -1,12 +1,7 @@
 package io.holdfast.server.gateway;
 
-import io.holdfast.api.ErrorCode;
-import io.holdfast.api.ProtocolCodec;
-import io.holdfast.api.Reply;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -51,6 +46,8 @@ final class NewConnections {
   static final long WAIT_NANOS_MAX = 8_000_000_000L;
 
   private static final long RECHECK_NANOS = 2_000_000;
+  private static final String REFUSAL =
+      "the cluster is overloaded: more clients are connecting than this peer can serve; retry later";
 
   private final GatewayParts parts;
   private final LoopShares shares;
@@ -79,7 +76,8 @@ final class NewConnections {
     this.acceptor = acceptor;
     this.setUp = setUp;
     // Under TLS, a response would cost the handshake for which the peer has no time.
-    this.refusal = parts.settings().tls().isPresent() ? new byte[0] : overloadedResponse();
+    this.refusal =
+        parts.settings().tls().isPresent() ? new byte[0] : OverloadResponse.encode(REFUSAL);
   }
 
   void accepted(ClientSocket connection) {
@@ -191,22 +189,5 @@ final class NewConnections {
   private void refuse(ClientSocket connection) {
     connection.respondUnread(refusal);
     parts.connections().drop(connection);
-  }
-
-  /** Clients of the first release show only the status line, so that names the cause too. */
-  private static byte[] overloadedResponse() {
-    Reply.Failed failure =
-        Reply.Failed.of(
-            ErrorCode.OVERLOADED,
-            "the cluster is overloaded: more clients are connecting than this peer can serve;"
-                + " retry later");
-    byte[] body = ProtocolCodec.encodeProblem(failure, 503);
-    byte[] head =
-        ("HTTP/1.1 503 Cluster Overloaded\r\ncontent-type: application/problem+json\r\n"
-                + "retry-after: 1\r\nconnection: close\r\ncontent-length: "
-                + body.length
-                + "\r\n\r\n")
-            .getBytes(StandardCharsets.US_ASCII);
-    return ByteBuffer.allocate(head.length + body.length).put(head).put(body).array();
   }
 }

@@ -159,12 +159,17 @@ final class OpenConnections {
     int shareMax = bounds.shareOf(bounds.connections());
     if (inUse >= bounds.connections()) {
       return refusal(
-          inUse, "this peer serves at most " + bounds.connections() + " connections at a time");
+          inUse,
+          "this peer serves at most "
+              + bounds.connections()
+              + " connections at a time (limit.connections)");
     }
     if (user.connections >= shareMax) {
       return refusal(
           user.connections,
-          user.client() + " has reached the per-client connection limit of this peer");
+          user.client()
+              + " has reached the per-client connection limit of this peer"
+              + " (limit.share-percent of limit.connections)");
     }
     connection.user = user;
     largestShare.changed(++user.connections, 1);

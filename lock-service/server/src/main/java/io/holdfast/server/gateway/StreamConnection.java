@@ -255,8 +255,8 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
           ErrorCode.LIMIT_EXCEEDED,
           "watches",
           Integer.toString(watches),
-          "this connection has reached its limit of watches; end one with unwatch,"
-              + " or watch a prefix");
+          "this connection has reached its limit of watches (limit.watches-per-connection);"
+              + " end one with unwatch, or watch a prefix");
     }
     return null;
   }

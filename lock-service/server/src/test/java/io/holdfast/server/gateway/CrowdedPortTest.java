@@ -64,6 +64,15 @@ class CrowdedPortTest {
       HttpResponse<String> refused = harness.get("/v1/cluster");
       assertThat(refused.statusCode()).isEqualTo(503);
       assertThat(refused.body()).contains("overloaded", "per-client connection limit");
+      try (Socket socket = new Socket("127.0.0.1", harness.gateway.port())) {
+        String upgrade =
+            "GET /v1/stream HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: holdfast/1\r\n\r\n";
+        socket.getOutputStream().write(upgrade.getBytes(StandardCharsets.US_ASCII));
+        String recognised = "HTTP/1.1 503 Cluster Overloaded\r\nretry-after: 1\r\n";
+        assertThat(socket.getInputStream().readNBytes(recognised.length()))
+            .asString(StandardCharsets.US_ASCII)
+            .isEqualTo(recognised);
+      }
       try (RawStream other = from("127.0.0.2", harness).hello()) {
         other.send(StreamTest.acquire(2));
         assertThat(other.next().path("ok").asBoolean()).isTrue();
