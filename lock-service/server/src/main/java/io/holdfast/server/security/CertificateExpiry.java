@@ -20,6 +20,11 @@ public final class CertificateExpiry {
 
   private CertificateExpiry() {}
 
+  /** The earliest expiry in the chains of the store's keys. */
+  public static long of(KeyStore store) throws KeyStoreException {
+    return of(store, new TrustManager[0]);
+  }
+
   /** As {@link #of(Collection, TrustManager[])}, for the chains of the store's keys. */
   public static long of(KeyStore store, TrustManager[] trusted) throws KeyStoreException {
     List<Certificate> certificates = new ArrayList<>();
