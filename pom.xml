@@ -95,7 +95,7 @@
     <h2.version>2.5.252</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
-    <!-- The peers' transport extends classes that JGroups does not promise to keep: TCP, TCP_NIO2, their connections and
+    <!-- The peers' transport extends classes that JGroups does not promise to keep: TCP, NioServer, their connections and
          servers, and PerDestinationBundler. LastingSelector works around its accept loop. Before an update, compare
          those sources, and run the slow tests of io.holdfast.server.transport and UpgradeIT. -->
     <jgroups.version>5.5.7.Final</jgroups.version>

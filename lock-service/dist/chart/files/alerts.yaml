@@ -94,6 +94,17 @@ groups:
           description: Every acquire and release waits for a durable write on a majority of the peers.
           runbook_url: docs/monitoring.md#holdfastdiskslow
 
+      # The window is shorter than 'for', so that one slow commit of an idle cluster does not fire.
+      - alert: HoldfastCommitsSlow
+        expr: histogram_quantile(0.5, sum by (job, le) (rate(holdfast_peer_commit_seconds_bucket[3m]))) > 0.1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The median commit of {{ $labels.job }} takes over 100 ms
+          description: Every acquire and release waits that long. Compare the leader's round trips with the disks' latency.
+          runbook_url: docs/monitoring.md#holdfastcommitsslow
+
       - alert: HoldfastRequestsRefused
         expr: sum by (job, peer) (rate(holdfast_gateway_overloaded_total[5m])) > 0
         for: 1m

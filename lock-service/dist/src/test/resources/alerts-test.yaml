@@ -166,3 +166,20 @@ tests:
       - expr: count by (alertname) (ALERTS{alertname=~"HoldfastLimit.*", alertstate="firing"})
         eval_time: 15m
         exp_samples: []
+
+  - name: commits must be slow mostly, and for long
+    interval: 15s
+    input_series:
+      - {series: 'holdfast_peer_commit_seconds_bucket{job="slow", le="0.1"}', values: 0+4x80}
+      - {series: 'holdfast_peer_commit_seconds_bucket{job="slow", le="0.25"}', values: 0+10x80}
+      - {series: 'holdfast_peer_commit_seconds_bucket{job="slow", le="+Inf"}', values: 0+10x80}
+      - {series: 'holdfast_peer_commit_seconds_bucket{job="zones", le="0.1"}', values: 0+9x80}
+      - {series: 'holdfast_peer_commit_seconds_bucket{job="zones", le="0.25"}', values: 0+10x80}
+      - {series: 'holdfast_peer_commit_seconds_bucket{job="zones", le="+Inf"}', values: 0+10x80}
+      - {series: 'holdfast_peer_commit_seconds_bucket{job="once", le="0.1"}', values: 0x80}
+      - {series: 'holdfast_peer_commit_seconds_bucket{job="once", le="0.25"}', values: 0x20 1x60}
+      - {series: 'holdfast_peer_commit_seconds_bucket{job="once", le="+Inf"}', values: 0x20 1x60}
+    promql_expr_test:
+      - expr: max by (job) (max_over_time(ALERTS{alertname="HoldfastCommitsSlow", alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples: [{labels: '{job="slow"}', value: 1}]

@@ -50,6 +50,10 @@ final class ClusterJson {
         json.writeStringField("version", build.version());
         RequestJson.optional(json, "commit", build.commit());
       }
+      if (row.roundTripMicros() >= 0) {
+        json.writeNumberField("roundTripMicros", row.roundTripMicros());
+      }
+      RequestJson.optional(json, "linkFailure", row.linkFailure());
       json.writeEndObject();
     }
     json.writeEndArray();
@@ -85,7 +89,9 @@ final class ClusterJson {
               notNegative(row, "lag"),
               row.requiredLong("silentMillis", -1, Long.MAX_VALUE),
               takeLevel(row, "supportedLevel"),
-              takeBuild(row)));
+              takeBuild(row),
+              row.optionalLong("roundTripMicros", 0, Long.MAX_VALUE, -1),
+              row.optionalText("linkFailure", Limits.TEXT_BYTES_MAX)));
     }
     return new Reply.ClusterState(
         fields.requiredName("peer", Limits.LABEL_BYTES_MAX),

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param silentMillis time since its last message; -1 if unknown
  * @param supportedLevel the highest feature level that it supports; -1 if unknown
  * @param build null if it has not announced one lately, as earlier releases never do
+ * @param roundTripMicros from the responding peer to this one and back; -1 if unknown
+ * @param linkFailure why the responding peer's connections to this one keep failing, or null
  */
 public record PeerRow(
     String peer,
@@ -20,7 +22,22 @@ public record PeerRow(
     long lag,
     long silentMillis,
     int supportedLevel,
-    @Nullable PeerBuild build) {
+    @Nullable PeerBuild build,
+    long roundTripMicros,
+    @Nullable String linkFailure) {
+  /** A row that says nothing about the link. */
+  public PeerRow(
+      String peer,
+      @Nullable String clientAddress,
+      PeerRole role,
+      long matchIndex,
+      long lag,
+      long silentMillis,
+      int supportedLevel,
+      @Nullable PeerBuild build) {
+    this(peer, clientAddress, role, matchIndex, lag, silentMillis, supportedLevel, build, -1, null);
+  }
+
   /** A row whose level and build are unknown. */
   public PeerRow(
       String peer,

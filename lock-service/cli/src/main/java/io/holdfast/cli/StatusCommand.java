@@ -9,6 +9,8 @@ import io.holdfast.cli.ClusterStatus.Row;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.cli.http.Members;
 import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -21,7 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Show each member's role, replication lag, readiness, build and feature level. One address is"
+      "Show each member's role, replication lag, readiness, links, build and feature level. One address is"
           + " enough; the other members are discovered from it."
     },
     footer = {
@@ -74,6 +76,26 @@ final class StatusCommand implements Callable<Integer> {
     table.print(out);
     out.println(summaryOf(status));
     new ClusterVersions(status).print(out);
+    for (Row row : status.rows()) {
+      row.answer().flatMap(Answer::cluster).ifPresent(view -> printLinks(out, view));
+    }
+  }
+
+  private static void printLinks(PrintWriter out, ClusterState view) {
+    StringJoiner roundTrips = new StringJoiner(", ");
+    for (PeerRow other : view.peers()) {
+      if (other.linkFailure() != null) {
+        out.println(
+            "no link from " + view.peer() + " to " + other.peer() + ": " + other.linkFailure());
+      } else if (other.roundTripMicros() >= 0) {
+        roundTrips.add(
+            String.format(
+                Locale.ROOT, "%.1f ms to %s", other.roundTripMicros() / 1e3, other.peer()));
+      }
+    }
+    if (roundTrips.length() > 0) {
+      out.println("round trip from " + view.peer() + ": " + roundTrips);
+    }
   }
 
   private static String summaryOf(ClusterStatus status) {

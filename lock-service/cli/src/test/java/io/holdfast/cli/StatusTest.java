@@ -145,6 +145,17 @@ class StatusTest {
   }
 
   @Test
+  void eachPeerShowsItsRoundTripsAndFailingLinks() {
+    peers.get(1).build += ",'roundTripMicros':200440";
+    peers.get(2).build += ",'linkFailure':'connect timed out'";
+    assertThat(askSecondPeer()).isEqualTo(ExitCodes.OK);
+    assertThat(out.toString().lines())
+        .contains(
+            "round trip from peer-1: 200.4 ms to peer-2",
+            "no link from peer-2 to peer-3: connect timed out");
+  }
+
+  @Test
   void buildsAndLevelsFollowTheLeader() {
     askSecondPeer();
     assertThat(out.toString())

@@ -138,6 +138,7 @@ class MonitoringTest {
       }
       fillAShare(plan, alerts);
       faultsOfClients(plan, alerts);
+      alerts.firesOnlyDuring("CommitsSlow", () -> commitWithLateFollowers(cluster));
       List<Thread> clients =
           Stream.generate(() -> new Thread(() -> load(plan, over), "client")).limit(2).toList();
       clients.forEach(Thread::start);
@@ -180,6 +181,16 @@ class MonitoringTest {
         () -> call(plan, "/v1/sessions", HttpApi.object().put("ttlMillis", 1_000)));
     alerts.firesOnlyDuring("LockHeldLong", () -> contend(plan));
     alerts.firesOnlyDuring("RequestsRefused", () -> crowd(plan));
+  }
+
+  private static void commitWithLateFollowers(LocalCluster cluster) throws Exception {
+    call(cluster.plan(), "/v1/cluster/transfer", HttpApi.object().put("peer", "peer-1"));
+    String followers =
+        cluster.peer(2).orElseThrow().pid() + " " + cluster.peer(3).orElseThrow().pid();
+    SmallDisk.run("sh", "-c", "kill -STOP " + followers);
+    Process resume = new ProcessBuilder("sh", "-c", "sleep 0.4; kill -CONT " + followers).start();
+    call(cluster.plan(), "/v1/sessions", HttpApi.object().put("ttlMillis", 600_000));
+    assertThat(resume.waitFor()).isZero();
   }
 
   private static void faultsOfADisk(LocalCluster cluster, SmallDisk disk, QuickAlerts alerts)

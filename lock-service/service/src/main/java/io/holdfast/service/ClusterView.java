@@ -12,6 +12,7 @@ import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.Role;
 import io.holdfast.raft.driver.NodeStatus;
+import io.holdfast.raft.spi.LinkState;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -61,7 +62,7 @@ final class ClusterView {
     NodeStatus status = context.node().status();
     List<PeerRow> rows = new ArrayList<>();
     for (Member member : status.configuration().members().values()) {
-      rows.add(row(member, status, context.builds()));
+      rows.add(row(member, status, context.builds(), context.node().linkTo(member.id())));
     }
     return new Reply.ClusterState(
         status.self().toString(),
@@ -74,7 +75,7 @@ final class ClusterView {
         context.machine().level());
   }
 
-  private static PeerRow row(Member member, NodeStatus status, PeerBuilds builds) {
+  private static PeerRow row(Member member, NodeStatus status, PeerBuilds builds, LinkState link) {
     PeerId peer = member.id();
     boolean isSelf = peer.equals(status.self());
     Optional<NodeStatus.PeerStatus> known =
@@ -95,7 +96,9 @@ final class ClusterView {
                         .filter(row -> row.matchIndex() > 0)
                         .map(NodeStatus.PeerStatus::featureLevel))
             .orElse(-1),
-        announced.map(PeerBuilds.Announcement::build).orElse(null));
+        announced.map(PeerBuilds.Announcement::build).orElse(null),
+        link.roundTripMicros(),
+        link.failure());
   }
 
   private static PeerRole role(PeerId peer, NodeStatus status) {

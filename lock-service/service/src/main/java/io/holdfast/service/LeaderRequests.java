@@ -440,7 +440,8 @@ final class LeaderRequests {
     }
     context.metrics().add(PeerCounter.PROPOSALS);
     call.setMayHaveEffect(true);
-    call.proposed(context.nowNanos());
+    long proposedNanos = context.nowNanos();
+    call.proposed(proposedNanos);
     firstRelease.proposed(command);
     acquires.proposed(command);
     context.noteNodeAsked();
@@ -453,6 +454,7 @@ final class LeaderRequests {
               public void applied(EntryId id, CommandResult result) {
                 firstRelease.settled(command);
                 acquires.settled(command);
+                context.metrics().record(PeerTimer.COMMIT, context.nowNanos() - proposedNanos);
                 if (call.request().traceparent() != null) {
                   call.applied(id.index(), context.nowNanos());
                 }

@@ -42,7 +42,21 @@ public enum PeerTimer {
       60.0,
       600.0,
       3600.0,
-      36000.0);
+      36000.0),
+  COMMIT(
+      "commit",
+      "Time from proposing a client's change until it is applied; measured by the leader",
+      0.001,
+      0.0025,
+      0.005,
+      0.01,
+      0.025,
+      0.05,
+      0.1,
+      0.25,
+      0.5,
+      1.0,
+      5.0);
 
   private final String metricName;
   private final String description;

@@ -11,6 +11,7 @@ import io.holdfast.raft.membership.MembershipChange;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.Message.ApplicationMessage;
 import io.holdfast.raft.message.Sender;
+import io.holdfast.raft.spi.LinkState;
 import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.raft.spi.StateMachine;
 import io.holdfast.raft.spi.StorageException;
@@ -559,6 +560,11 @@ public final class RaftNode<R> implements EventLoop {
   private void restored(SnapshotDescriptor snapshot) {
     joined().taker().restored();
     listener.restored(snapshot.last());
+  }
+
+  /** See {@link Transport#linkTo}. */
+  public LinkState linkTo(PeerId peer) {
+    return transport.linkTo(peer);
   }
 
   /** Hands what the transport brings to the loop. */

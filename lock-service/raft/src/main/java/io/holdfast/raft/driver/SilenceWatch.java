@@ -59,7 +59,7 @@ final class SilenceWatch {
     for (PeerId peer : expected) {
       long quietNanos = nowNanos - quietSince.computeIfAbsent(peer, unused -> nowNanos);
       if (quietNanos >= silenceNanos) {
-        transport.drop(peer);
+        transport.dropIfSilent(peer);
         quietSince.put(peer, nowNanos);
       }
       if (quietNanos >= HEARTBEATS_UNTIL_INTRODUCTION * checkNanos) {

@@ -48,11 +48,18 @@ public interface Transport extends AutoCloseable {
     return 0;
   }
 
-  /**
-   * Closes the connection to a silent peer without writing to it; the next send reconnects. A
-   * transport may keep a connection that it is still opening, or that it knows to deliver.
-   */
+  /** Closes the connection to a silent peer without writing to it; the next send reconnects. */
   void drop(PeerId peer);
+
+  /** As {@link #drop}, unless the transport has its own evidence that the connection works. */
+  default void dropIfSilent(PeerId peer) {
+    drop(peer);
+  }
+
+  /** For display; no decision depends on it. */
+  default LinkState linkTo(PeerId peer) {
+    return LinkState.UNKNOWN;
+  }
 
   @Override
   void close();

@@ -13,6 +13,10 @@ enum TransportMeter {
       "in_flight_bytes",
       "Bytes queued but not yet written to the socket",
       perPeer(p -> p.sent().inFlightBytes())),
+  ROUND_TRIP_SECONDS(
+      "round_trip_seconds",
+      "Median round trip of the last five pings; NaN if unknown",
+      perPeer(p -> p.roundTripMicros() < 0 ? Double.NaN : p.roundTripMicros() / 1e6)),
   RECEIVED_FRAMES("received_frames", "Messages received", perPeer(p -> p.received().frames())),
   RECEIVED_BYTES("received_bytes", "Bytes received", perPeer(p -> p.received().bytes())),
   DROPPED_BACKLOG(
@@ -84,7 +88,7 @@ enum TransportMeter {
   }
 
   boolean isGauge() {
-    return this == IN_FLIGHT_BYTES;
+    return this == IN_FLIGHT_BYTES || this == ROUND_TRIP_SECONDS;
   }
 
   double of(TransportMetrics.Peer link) {

@@ -74,7 +74,7 @@ public final class Peer implements PeerPort, AutoCloseable {
     SplittableRandom random = new SplittableRandom();
     this.service =
         new PeerService(settings.node().self(), settings.service(), machine, random.split());
-    this.transport = new JGroupsTransport(settings.transport());
+    this.transport = new JGroupsTransport(settings.transport(), settings.node().timing());
     this.storage = MapDbLogStorage.open(settings.storage());
     this.events =
         new LoggedEvents(

@@ -27,11 +27,15 @@ final class ConnectionEvents {
   /** A run of zero bytes is a flood of pings, so a connection gets one greeting in this time. */
   private static final long GREETING_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** Under TLS, packets are written and read in such parts: a record is decrypted only whole. */
+  static final int PART_BYTES = 4 << 10;
+
   /** An incoming connection; used by its reader thread. */
   private static final class Accepted {
     private final BaseServer server;
     private final Connection connection;
     private long greetNotBeforeNanos = System.nanoTime();
+    private long pings;
 
     Accepted(BaseServer server, Connection connection) {
       this.server = server;
@@ -60,14 +64,23 @@ final class ConnectionEvents {
     }
   }
 
+  /** Follows the packets of one connection, and tells Raft while one is slow to arrive. */
+  SlowPacket slowPacketFrom(Address source) {
+    return new SlowPacket(() -> inbox.receiving(source));
+  }
+
   private void greet(Address source) {
     Accepted asker = accepted.get(source);
+    if (asker == null) {
+      return;
+    }
+    asker.pings++;
     long now = System.nanoTime();
-    if (asker == null || now - asker.greetNotBeforeNanos < 0) {
+    if (now - asker.greetNotBeforeNanos < 0) {
       return;
     }
     asker.greetNotBeforeNanos = now + GREETING_PAUSE_NANOS;
-    byte[] greeting = watch.greeting();
+    byte[] greeting = watch.greeting(asker.pings);
     try {
       asker.connection.send(greeting, 0, greeting.length);
     } catch (Exception e) {
@@ -97,7 +110,11 @@ final class ConnectionEvents {
       throw new IOException("negative packet length " + length + " from " + source);
     }
     byte[] bytes = new byte[length];
-    in.readFully(bytes);
+    SlowPacket slow = slowPacketFrom(source);
+    for (int at = 0; at < length; at += PART_BYTES) {
+      slow.partArrived(System.nanoTime());
+      in.readFully(bytes, at, Math.min(PART_BYTES, length - at));
+    }
     packet(source, bytes, 0, length);
   }
 

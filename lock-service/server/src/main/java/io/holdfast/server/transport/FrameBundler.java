@@ -14,8 +14,8 @@ import org.jgroups.util.ByteArrayDataOutputStream;
  * each other.
  */
 final class FrameBundler extends PerDestinationBundler {
-  /** Bytes of small frames that leave as one packet. */
-  private static final int PACKET_BYTES = 64 << 10;
+  /** Bytes of small frames that leave as one packet, which the receiver sees only when whole. */
+  private static final int PACKET_BYTES = 16 << 10;
 
   private final Refusals refusals;
 

@@ -10,6 +10,7 @@ import io.holdfast.raft.spi.Transport;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jgroups.Address;
 import org.jspecify.annotations.Nullable;
 
@@ -154,24 +155,32 @@ final class FrameInbox {
   void incomingClosed(Address source) {
     PeerLink link = sources.remove(source);
     if (link != null && !sources.containsValue(link) && link.inbound().connectionLost(source)) {
-      hint(link);
+      hint(link, listener::disconnected);
     }
   }
 
   /** An outgoing connection was ended by the other side. */
   void outgoingClosed(PeerLink link) {
     if (link.inbound().connectionLost(null)) {
-      hint(link);
+      hint(link, listener::disconnected);
     }
   }
 
-  private void hint(PeerLink link) {
+  /** Part of a packet has arrived on an incoming connection. */
+  void receiving(Address source) {
+    PeerLink link = sources.get(source);
+    if (link != null) {
+      hint(link, listener::progressed);
+    }
+  }
+
+  private void hint(PeerLink link, Consumer<PeerId> event) {
     // A cut link would hide this event, and a removed peer does not matter.
     if (filter.dropsFrom(link.peer()) || links.find(link.peer()) != link) {
       return;
     }
     try {
-      listener.disconnected(link.peer());
+      event.accept(link.peer());
     } catch (RuntimeException | Error e) {
       refusals.listenerFailed(e);
     }

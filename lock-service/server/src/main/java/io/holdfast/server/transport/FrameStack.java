@@ -23,11 +23,12 @@ interface FrameStack {
   void closeIncoming();
 
   /** What both variants have in common. */
-  static void configure(BasicTCP protocol, HostAndPort listen, FrameBundler bundler)
+  static void configure(
+      BasicTCP protocol, HostAndPort listen, FrameBundler bundler, LinkTiming timing)
       throws IOException {
     protocol
         .tcpNodelay(true)
-        .setSockConnTimeout(CONNECT_TIMEOUT_MILLIS)
+        .setSockConnTimeout(timing.connectMillis())
         .setMaxLength(FrameCodec.FRAME_BYTES_MAX)
         .logDetails(false);
     setAddresses(protocol, listen);
@@ -46,8 +47,6 @@ interface FrameStack {
     protocol.setExternalPort(0);
     protocol.setClientBindAddr(null);
   }
-
-  int CONNECT_TIMEOUT_MILLIS = 300;
 
   /**
    * Threads of JGroups' pool. It has little to do, because readers and bundlers have their own

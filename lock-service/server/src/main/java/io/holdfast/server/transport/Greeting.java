@@ -25,14 +25,16 @@ import java.util.Optional;
  * epoch      8
  * founding   8
  * contacts   a count, then for each: peer (2), epoch (8), IP address (a length and 4 or 16 bytes)
+ * ping       8  absent in earlier releases
  * </pre>
  *
  * <p>Later releases may append fields. The digest replaces the frames' cluster fingerprint, which
  * must not be disclosed to every program that connects.
  *
  * @param founding the identity of the peer's cluster; 0 while it is unknown
+ * @param ping which ping of the connection this answers, from 1; 0 if unknown
  */
-record Greeting(PeerId peer, long epoch, long founding, List<Contact> contacts) {
+record Greeting(PeerId peer, long epoch, long founding, List<Contact> contacts, long ping) {
   private static final int DIGEST_BYTES = 8;
   private static final int CONTACTS_MAX = 1_024;
   private static final int CONTACT_BYTES_MIN = 15;
@@ -55,7 +57,7 @@ record Greeting(PeerId peer, long epoch, long founding, List<Contact> contacts) 
     for (Contact contact : contacts) {
       out.int16(contact.peer().value()).int64(contact.epoch()).bytes(contact.host().getAddress());
     }
-    byte[] bytes = out.toByteArray();
+    byte[] bytes = out.int64(ping).toByteArray();
     System.arraycopy(digest(clusterId, bytes), 0, bytes, 0, DIGEST_BYTES);
     return bytes;
   }
@@ -79,7 +81,8 @@ record Greeting(PeerId peer, long epoch, long founding, List<Contact> contacts) 
                 in.int64("contact epoch"),
                 InetAddress.getByAddress(in.bytes("contact host", HOST_BYTES_MAX))));
       }
-      return Optional.of(new Greeting(peer, epoch, founding, contacts));
+      long ping = in.remaining() < Long.BYTES ? 0 : in.int64("ping");
+      return Optional.of(new Greeting(peer, epoch, founding, contacts, ping));
     } catch (IllegalArgumentException | UnknownHostException malformed) {
       return Optional.empty();
     }

@@ -3,10 +3,12 @@ package io.holdfast.server.transport;
 import com.google.common.net.HostAndPort;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.core.Timing;
 import io.holdfast.raft.message.CodecException;
 import io.holdfast.raft.message.FrameCodec;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.Sender;
+import io.holdfast.raft.spi.LinkState;
 import io.holdfast.raft.spi.Transport;
 import io.holdfast.server.security.CertificateExpiry;
 import java.io.IOException;
@@ -39,9 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class JGroupsTransport implements Transport {
   private static final Logger log = LoggerFactory.getLogger(JGroupsTransport.class);
 
-  /** Every link is checked and pinged this often, so it is connected before Raft needs it. */
-  private static final long CHECK_MILLIS = 500;
-
+  private final LinkTiming timing;
   private final TransportSettings settings;
   private final PeerId self;
   private final FrameCodec codec;
@@ -65,6 +65,12 @@ public final class JGroupsTransport implements Transport {
       @Nullable PeerCertificates certificates) {}
 
   public JGroupsTransport(TransportSettings settings) {
+    this(settings, Timing.DEFAULT);
+  }
+
+  /** A transport whose deadlines follow from this timing. */
+  public JGroupsTransport(TransportSettings settings, Timing timing) {
+    this.timing = new LinkTiming(timing);
     this.settings = settings;
     TransportSettings.Identity identity = settings.identity();
     this.self = identity.peer();
@@ -105,7 +111,7 @@ public final class JGroupsTransport implements Transport {
           certificates == null
               ? new ClearStack(events, refusals)
               : new TlsStack(certificates, events, refusals);
-      FrameStack.configure(stack.protocol(), settings.listen(), bundler);
+      FrameStack.configure(stack.protocol(), settings.listen(), bundler, timing);
       JChannel channel = new JChannel(stack.protocol());
       FrameStack.setAddresses(stack.protocol(), settings.listen());
       channel.addAddressGenerator(() -> PeerLink.addressOf(self)).setName(self.toString());
@@ -113,7 +119,10 @@ public final class JGroupsTransport implements Transport {
       channel.connect(settings.identity().clusterId());
       var unused =
           checker.scheduleWithFixedDelay(
-              this::checkLinks, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+              this::checkLinks,
+              LinkTiming.CHECK_MILLIS,
+              LinkTiming.CHECK_MILLIS,
+              TimeUnit.MILLISECONDS);
     } catch (Exception e) {
       close();
       throw new IllegalStateException(
@@ -175,7 +184,8 @@ public final class JGroupsTransport implements Transport {
       HostAndPort address = PeerLink.parse(member.peerAddress());
       return former != null && former.address().equals(address)
           ? former
-          : new PeerLink(member.id(), address, this::newConnection, settings.inFlightBytesMax());
+          : new PeerLink(
+              member.id(), address, this::newConnection, settings.inFlightBytesMax(), timing);
     } catch (IllegalArgumentException e) {
       log.error(
           "{} cannot be reached: its peer address '{}' is not host:port; change the configuration",
@@ -266,7 +276,7 @@ public final class JGroupsTransport implements Transport {
 
   @Override
   public long handshakeNanosMax() {
-    return settings.tls().isPresent() ? PeerLink.HANDSHAKE_NANOS_MAX : 0;
+    return settings.tls().isPresent() ? timing.handshakeNanos() : 0;
   }
 
   @Override
@@ -275,6 +285,20 @@ public final class JGroupsTransport implements Transport {
     if (link != null) {
       abort(link.detachSilent());
     }
+  }
+
+  @Override
+  public void dropIfSilent(PeerId peer) {
+    PeerLink link = links.get(peer);
+    if (link != null && !link.mayDeliver()) {
+      drop(peer);
+    }
+  }
+
+  @Override
+  public LinkState linkTo(PeerId peer) {
+    PeerLink link = links.get(peer);
+    return link == null ? LinkState.UNKNOWN : link.state();
   }
 
   /** Closing an encrypted connection may take a while, so another thread does it. */

@@ -40,8 +40,8 @@ final class LinkWatch {
     }
   }
 
-  byte[] greeting() {
-    return new Greeting(self.peer(), epoch, founding, contacts()).encode(self.clusterId());
+  byte[] greeting(long ping) {
+    return new Greeting(self.peer(), epoch, founding, contacts(), ping).encode(self.clusterId());
   }
 
   private List<Contact> contacts() {
@@ -81,7 +81,7 @@ final class LinkWatch {
 
   private void closeWrong(DialedAddress address, Object found) {
     refusals.wrongPeer(address.link(), address, found);
-    PeerConnection wrong = address.link().detachWrong(address);
+    PeerConnection wrong = address.link().detachWrong(address, found);
     if (wrong != null) {
       closer.accept(wrong);
     }

@@ -1,12 +1,12 @@
 package io.holdfast.server.transport;
 
 import java.io.IOException;
-import java.net.SocketTimeoutException;
+import java.net.ConnectException;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import org.jgroups.blocks.cs.NioBaseServer;
 import org.jgroups.blocks.cs.NioConnection;
 import org.jgroups.stack.IpAddress;
 
@@ -20,20 +20,16 @@ final class NioPeerConnection extends NioConnection implements PeerConnection {
   /** The writer checks this often, in case a wake-up of the selector was lost. */
   private static final long RECHECK_MILLIS = 100;
 
-  /**
-   * Where a peer moved away, nothing answers, and the kernel would try for two minutes. Meanwhile
-   * the peer's name leads to its new address.
-   */
-  private static final long CONNECT_NANOS_MAX =
-      TimeUnit.MILLISECONDS.toNanos(FrameStack.CONNECT_TIMEOUT_MILLIS);
-
+  private final SelectorServer selector;
   private final PeerLink link;
   private final Condition progress = send_lock.newCondition();
+  private volatile boolean opening = true;
   private volatile boolean established;
   private volatile boolean disowned;
 
-  NioPeerConnection(IpAddress address, NioBaseServer server, PeerLink link) throws Exception {
+  NioPeerConnection(IpAddress address, SelectorServer server, PeerLink link) throws Exception {
     super(address, server);
+    this.selector = server;
     this.link = link;
     // The writer does not change the bytes until all are taken, so no copy is needed. JGroups
     // reuses one buffer for the length, so a packet begins only when the previous one has left.
@@ -47,12 +43,21 @@ final class NioPeerConnection extends NioConnection implements PeerConnection {
 
   @Override
   public void open() throws Exception {
-    connect(peer_addr);
+    // Blocking, because the selector would swallow the cause of a failure.
+    SocketAddress remote = ((IpAddress) peer_addr).getSocketAddress();
+    channel.configureBlocking(true);
+    channel.socket().connect(remote, server.socketConnectionTimeout());
+    if (remote.equals(channel.getLocalAddress())) {
+      throw new ConnectException("nothing listens there, and the socket connected to itself");
+    }
+    channel.configureBlocking(false);
+    selector.watch(channel, this);
+    opening = false;
   }
 
   @Override
   public boolean isShakingHands() {
-    return false;
+    return opening;
   }
 
   @Override
@@ -95,17 +100,13 @@ final class NioPeerConnection extends NioConnection implements PeerConnection {
   }
 
   private void awaitTaken() throws Exception {
-    long begunNanos = System.nanoTime();
     while (send_buf.hasRemaining()) {
       if (isClosed()) {
         throw new ClosedChannelException();
       }
-      if (!isConnected() && System.nanoTime() - begunNanos > CONNECT_NANOS_MAX) {
-        throw new SocketTimeoutException("no response from " + peer_addr);
-      }
       // An interest set while the selector sleeps takes effect when it wakes.
       key().selector().wakeup();
-      if (!progress.await(RECHECK_MILLIS, TimeUnit.MILLISECONDS) && isConnected()) {
+      if (!progress.await(RECHECK_MILLIS, TimeUnit.MILLISECONDS) && !isClosed()) {
         send();
       }
     }

@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutboundHalf {
   /** A peer that has greeted on a connection may be silent for this many checks. */
-  private static final int SILENT_CHECKS_MAX = 6;
+  private final int silentChecksMax;
 
   /** The same for any connection, if there is other evidence against it. */
-  private static final int DOUBTED_CHECKS_MAX = 2;
+  private final int doubtedChecksMax;
 
+  private final LinkFailures failures;
+  private RoundTrips roundTrips = new RoundTrips();
   private @Nullable DialedAddress dialed;
   private @Nullable Greeting greeting;
   private long greetedAtNanos;
@@ -32,11 +34,18 @@ final class OutboundHalf {
   private volatile boolean replied;
   private volatile boolean complained;
 
+  OutboundHalf(LinkTiming timing, LinkFailures failures) {
+    this.doubtedChecksMax = timing.silenceChecks();
+    this.silentChecksMax = 3 * doubtedChecksMax;
+    this.failures = failures;
+  }
+
   /** Returns whether the peer responded on the previous connection, which is forgotten. */
   synchronized boolean end() {
     boolean hadResponded = responded || replied;
     dialed = null;
     greeting = null;
+    roundTrips = new RoundTrips();
     responded = false;
     replied = false;
     return hadResponded;
@@ -53,6 +62,7 @@ final class OutboundHalf {
   void replied() {
     if (!replied) {
       replied = true;
+      failures.responded();
     }
   }
 
@@ -68,7 +78,18 @@ final class OutboundHalf {
       greetedAtNanos = nowNanos;
       responded = true;
       silentChecks = 0;
+      roundTrips.answered(received.ping(), nowNanos);
+      failures.responded();
     }
+  }
+
+  synchronized void pinged(long nowNanos) {
+    roundTrips.pinged(nowNanos);
+  }
+
+  /** -1 if unknown. */
+  synchronized long roundTripMicros() {
+    return roundTrips.medianMicros();
   }
 
   /** The peer has responded on a connection that is not this link's. */
@@ -87,28 +108,28 @@ final class OutboundHalf {
    */
   synchronized boolean check() {
     responded |= replied;
-    silentChecks = replied ? 0 : Math.min(silentChecks, SILENT_CHECKS_MAX) + 1;
+    silentChecks = replied ? 0 : Math.min(silentChecks, silentChecksMax) + 1;
     complainedChecks = complained && !replied ? complainedChecks + 1 : 0;
-    reportAgeChecks = Math.min(reportAgeChecks, DOUBTED_CHECKS_MAX) + 1;
+    reportAgeChecks = Math.min(reportAgeChecks, doubtedChecksMax) + 1;
     replied = false;
     complained = false;
-    boolean doubted = complainedChecks > DOUBTED_CHECKS_MAX || greetsElsewhere();
+    boolean doubted = complainedChecks > doubtedChecksMax || greetsElsewhere();
     return doubted
-        ? silentChecks > DOUBTED_CHECKS_MAX
-        : greeting != null && silentChecks > SILENT_CHECKS_MAX;
+        ? silentChecks > doubtedChecksMax
+        : greeting != null && silentChecks > silentChecksMax;
   }
 
   private boolean greetsElsewhere() {
     return reported != null
         && dialed != null
         && reported.greets()
-        && reportAgeChecks <= DOUBTED_CHECKS_MAX
+        && reportAgeChecks <= doubtedChecksMax
         && !reported.host().equals(dialed.getIpAddress());
   }
 
   /** Empty unless the peer has responded lately. */
   synchronized Optional<Contact> contact(PeerId peer) {
-    return dialed == null || !responded || silentChecks > SILENT_CHECKS_MAX
+    return dialed == null || !responded || silentChecks > silentChecksMax
         ? Optional.empty()
         : Optional.of(
             new Contact(peer, greeting == null ? 0 : greeting.epoch(), dialed.getIpAddress()));

@@ -10,15 +10,12 @@ interface PeerConnection {
   /** The {@link DialedAddress} that it was created with. */
   Address peerAddress();
 
-  /**
-   * Connects, or begins to. Blocks no longer than the connect and handshake do; {@link #abort} ends
-   * it.
-   */
+  /** Connects. Blocks no longer than the connect and handshake do; {@link #abort} ends it. */
   void open() throws Exception;
 
   /**
-   * Whether the TLS handshake is still under way. A busy peer may need a second for it, so do not
-   * drop the connection for its silence.
+   * Whether the TCP or TLS handshake is still under way. A busy peer may need a second for it, so
+   * do not drop the connection for its silence.
    */
   boolean isShakingHands();
 

@@ -2,10 +2,13 @@ package io.holdfast.server.transport;
 
 import com.google.common.net.HostAndPort;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.spi.LinkState;
 import io.holdfast.server.transport.Greeting.Contact;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -39,13 +42,12 @@ final class PeerLink {
   /** An empty packet asks for a {@link Greeting}. */
   private static final byte[] PING = {};
 
+  private static final String NO_RESPONSE = "connected, but the peer does not respond";
+
   private static final int DEFAULT_PORT = 7_800;
 
   /** A dead peer costs at most one connect in this time. */
   private static final long CONNECT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-  /** Dropping the link ends a handshake only if it has taken longer than this. */
-  static final long HANDSHAKE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
   /** Makes connections, unopened. */
   @FunctionalInterface
@@ -71,23 +73,34 @@ final class PeerLink {
   private final LongAdder droppedCut = new LongAdder();
   private final LongAdder opened = new LongAdder();
   private final InboundHalf inbound = new InboundHalf();
-  private final OutboundHalf outbound = new OutboundHalf();
+  private final OutboundHalf outbound;
+  private final LinkTiming timing;
+  private final LinkFailures failures;
   private final HostChoice hosts;
 
   private long connectNotBeforeNanos = System.nanoTime();
 
   private volatile long openedAtNanos;
+  private volatile long establishedAtNanos;
 
   /**
    * @param address as the configuration knows it; every connect resolves its host anew, because a
    *     new container may get another address
    */
-  PeerLink(PeerId peer, HostAndPort address, Connector connector, int inFlightBytesMax) {
+  PeerLink(
+      PeerId peer,
+      HostAndPort address,
+      Connector connector,
+      int inFlightBytesMax,
+      LinkTiming timing) {
     this.peer = peer;
     this.address = address;
     this.connector = connector;
     this.inFlightBytesMax = inFlightBytesMax;
     this.destination = addressOf(peer);
+    this.timing = timing;
+    this.failures = new LinkFailures(peer + " at " + address, timing);
+    this.outbound = new OutboundHalf(timing, failures);
     this.hosts = new HostChoice(address.getHost(), List.of(inbound::host, outbound::reportedHost));
   }
 
@@ -229,7 +242,7 @@ final class PeerLink {
   /** Connects if need be and returns when the kernel has the bytes. Bundler thread only. */
   void write(byte[] bytes, int offset, int length, int frames) {
     try {
-      connected().write(bytes, offset, length);
+      write(connected(), bytes, offset, length);
       sentFrames.add(frames);
       sentBytes.add(length);
     } catch (Exception e) {
@@ -238,8 +251,27 @@ final class PeerLink {
       if (failed != null) {
         failed.abort();
       }
+      if (failed != null || e instanceof UnknownHostException) {
+        failures.failed(causeOf(e), System.nanoTime());
+      }
       keepInterrupt(e);
     }
+  }
+
+  private void write(PeerConnection open, byte[] bytes, int offset, int length) throws Exception {
+    if (length == 0) {
+      outbound.pinged(System.nanoTime());
+    }
+    open.write(bytes, offset, length);
+  }
+
+  private String causeOf(Exception e) {
+    if (e instanceof SocketTimeoutException) {
+      return "connect timed out after "
+          + timing.connectMillis()
+          + " ms; the host is down or cut off, or its round trip exceeds raft.election-timeout-max-millis";
+    }
+    return e.getClass().getSimpleName() + (e.getMessage() == null ? "" : ": " + e.getMessage());
   }
 
   private PeerConnection connected() throws Exception {
@@ -259,6 +291,7 @@ final class PeerLink {
     outbound.dialing(dialed);
     // Published before it is open, so that a drop can end a connect that hangs.
     openedAtNanos = now;
+    establishedAtNanos = now;
     connection.set(fresh);
     if (generation.get() != connectGeneration) {
       throw new IOException(peer + " was dropped while connecting");
@@ -269,7 +302,8 @@ final class PeerLink {
       hosts.wrong(host, System.nanoTime());
       throw e;
     }
-    fresh.write(PING, 0, 0);
+    establishedAtNanos = System.nanoTime();
+    write(fresh, PING, 0, 0);
     opened.increment();
     return fresh;
   }
@@ -280,22 +314,26 @@ final class PeerLink {
    */
   @Nullable PeerConnection check() {
     PeerConnection current = connection.get();
-    boolean failed =
-        (current != null && current.isShakingHands())
-            ? System.nanoTime() - openedAtNanos >= HANDSHAKE_NANOS_MAX
-            : outbound.check();
-    return failed && current != null ? detach(current.peerAddress()) : null;
+    if (current != null && current.isShakingHands()) {
+      return System.nanoTime() - openedAtNanos >= timing.handshakeNanos()
+          ? detach(current.peerAddress(), "the TLS handshake timed out")
+          : null;
+    }
+    return outbound.check() && current != null ? detach(current.peerAddress(), NO_RESPONSE) : null;
   }
 
-  /** As {@link #detach(Address)}, for a connection on which another peer or program responds. */
-  @Nullable PeerConnection detachWrong(DialedAddress dialed) {
+  /**
+   * As {@link #detach(Address, String)}, for a connection on which another peer or program
+   * responds.
+   */
+  @Nullable PeerConnection detachWrong(DialedAddress dialed, Object found) {
     hosts.wrong(dialed.getIpAddress(), System.nanoTime());
-    return detach(dialed);
+    return detach(dialed, dialed + " belongs to " + found);
   }
 
   /** Returns the connection to this address, for the caller to abort, unless it was replaced. */
   @SuppressWarnings("ReferenceEquality") // Each connection has its own address object.
-  private @Nullable PeerConnection detach(Address dialed) {
+  private @Nullable PeerConnection detach(Address dialed, String cause) {
     PeerConnection current = connection.get();
     if (current == null
         || current.peerAddress() != dialed
@@ -303,18 +341,40 @@ final class PeerLink {
       return null;
     }
     generation.incrementAndGet();
+    failures.failed(cause, System.nanoTime());
     current.disown();
     return current;
   }
 
   /**
    * Starts a new generation and returns the connection, if there is one, for the caller to abort.
-   * Keeps a connection whose handshake began recently.
+   * Keeps a connection during its handshake, which has its own deadline.
    */
   @Nullable PeerConnection detachSilent() {
     PeerConnection current = connection.get();
-    boolean young = System.nanoTime() - openedAtNanos < HANDSHAKE_NANOS_MAX;
-    return current != null && current.isShakingHands() && young ? null : detach();
+    if (current == null || current.isShakingHands()) {
+      generation.incrementAndGet();
+      return null;
+    }
+    return detach(current.peerAddress(), NO_RESPONSE);
+  }
+
+  /** Whether the peer has greeted lately, or the connection is too new for a greeting. */
+  boolean mayDeliver() {
+    PeerConnection current = connection.get();
+    long now = System.nanoTime();
+    return current != null
+        && !current.isShakingHands()
+        && (TimeUnit.NANOSECONDS.toMillis(now - establishedAtNanos) < timing.connectMillis()
+            || outbound.greetingSince(now - timing.raft().silenceNanos()).isPresent());
+  }
+
+  LinkState state() {
+    return new LinkState(roundTripMicros(), failures.lasting(System.nanoTime()));
+  }
+
+  private long roundTripMicros() {
+    return contact().isPresent() ? outbound.roundTripMicros() : -1;
   }
 
   /** As {@link #detachSilent}, even during a handshake. */
@@ -329,7 +389,10 @@ final class PeerLink {
 
   /** Forgets the connection if it is the current one. */
   void closed(PeerConnection ended) {
-    connection.compareAndSet(ended, null);
+    if (connection.compareAndSet(ended, null)) {
+      failures.failed(
+          "the other end closed the connection; its log may say why", System.nanoTime());
+    }
   }
 
   /** Whether the outgoing connection was made before the peer's former process was last heard. */
@@ -352,7 +415,8 @@ final class PeerLink {
             droppedBacklog.sum(), droppedUnreachable.sum(), droppedStale.sum(), droppedCut.sum()),
         inbound.received(),
         new TransportMetrics.Connections(opened.sum(), inbound.lost(), inbound.restarts()),
-        inbound.epoch());
+        inbound.epoch(),
+        roundTripMicros());
   }
 
   @Override

@@ -39,9 +39,21 @@ public record TransportMetrics(
    * One link.
    *
    * @param epoch of the peer's process as last heard; 0 while nothing was heard
+   * @param roundTripMicros -1 if unknown
    */
   public record Peer(
-      Sent sent, Dropped dropped, Received received, Connections connections, long epoch) {}
+      Sent sent,
+      Dropped dropped,
+      Received received,
+      Connections connections,
+      long epoch,
+      long roundTripMicros) {
+    /** A link whose round trip is unknown. */
+    public Peer(
+        Sent sent, Dropped dropped, Received received, Connections connections, long epoch) {
+      this(sent, dropped, received, connections, epoch, -1);
+    }
+  }
 
   /**
    * Frames and bytes that the kernel took.

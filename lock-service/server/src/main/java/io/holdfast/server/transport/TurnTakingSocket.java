@@ -64,7 +64,9 @@ final class TurnTakingSocket extends Socket {
       public void write(byte[] bytes, int offset, int length) throws IOException {
         turn.lock();
         try {
-          out.write(bytes, offset, length);
+          for (int at = 0; at < length; at += ConnectionEvents.PART_BYTES) {
+            out.write(bytes, offset + at, Math.min(ConnectionEvents.PART_BYTES, length - at));
+          }
         } finally {
           turn.unlock();
         }

@@ -11,8 +11,10 @@
  *       disconnected} is reported without a timeout.
  *   <li>It restarts on the same port: The next message reconnects, and the new epoch replaces older
  *       connections. Under TLS this can take seconds, because a cold JVM performs two handshakes.
- *   <li>A peer is partitioned: After a second without a reply, Raft calls {@code drop}. Each later
- *       message starts a new connect, which the next {@code drop} aborts.
+ *   <li>A peer is partitioned: Without replies, Raft calls {@code dropIfSilent}. Each later message
+ *       starts a new connect, which times out. {@code LinkTiming} has the deadlines.
+ *   <li>A link is slow: While part of a packet arrives, the receiver tells Raft, which does not
+ *       count that time as silence.
  *   <li>The partition heals: The next connect succeeds immediately, because no old connection is
  *       waiting in the kernel's backoff.
  *   <li>Garbage, truncated frames, silent connections: Rejected and counted.
@@ -20,8 +22,8 @@
  *
  * <p>{@code disconnected} may be wrong or missing; safety does not depend on it.
  *
- * <p>{@code drop(peer)} discards the frames accepted so far as {@code stale}, but gives a TLS
- * handshake five seconds to finish.
+ * <p>{@code drop(peer)} discards the frames accepted so far as {@code stale}, but lets a handshake
+ * finish.
  *
  * <p>An AppendEntries carries at most 16,384 entries of 4 MiB each, and a snapshot chunk 1 MiB; a
  * larger message is counted as {@code unencodable}. At most 16,384 frames are in flight to one

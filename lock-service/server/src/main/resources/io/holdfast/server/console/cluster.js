@@ -14,6 +14,7 @@ const COLUMNS = [
   { title: "Role" },
   { title: "State" },
   { title: "Lag (entries)", kind: "number" },
+  { title: "Round trip", kind: "number" },
   { title: "Client address" },
   { title: "Build" },
   { title: "Supported level", kind: "number" },
@@ -89,6 +90,9 @@ export function troubles(seen) {
       text: `The cluster is available. ${spare > 0 ? `It can tolerate the loss of ${some(spare, "more peer")}.` : "One more failure will make it unavailable."} Restart the peer, with an empty data directory if its disk is lost. If its machine is gone, remove it and add a new peer.`,
     });
   }
+  for (const row of peers.filter((each) => each.linkFailure !== undefined && !each.down)) {
+    found.push({ kind: "warn", title: `${cluster.peer} cannot reach ${row.peer}.`, text: row.linkFailure });
+  }
   for (const row of peers.filter((each) => hasLag(each) && each.lag > BEHIND_ENTRIES)) {
     found.push({ kind: "warn", title: `${row.peer} is ${count(row.lag)} entries behind.`, text: "It is catching up. If the lag does not decrease, check its disk and network." });
   }
@@ -150,7 +154,8 @@ export function open(app) {
         key: row.peer,
         cells: [
           h("div", { class: "inline" }, name(row.peer), row.peer === seen.cluster.peer ? h("span", { class: "quiet" }, "serves this page") : null),
-          row.leader ? h("strong", null, "leader") : row.role, stateOf(row), hasLag(row) ? count(row.lag) : "", row.clientAddress ?? "",
+          row.leader ? h("strong", null, "leader") : row.role, stateOf(row), hasLag(row) ? count(row.lag) : "",
+          row.roundTripMicros === undefined ? "" : millis(row.roundTripMicros), row.clientAddress ?? "",
           buildOf(row), row.supportedLevel === undefined ? h("span", { class: "quiet" }, "unknown") : String(row.supportedLevel),
           ...seen.members === null ? [] : [memberActions(app, row, shown.refresh)],
         ],

@@ -47,11 +47,11 @@ class LinkWatchTest {
   void addressesAreTakenOnlyFromTheSameCluster(long own, long theirs, boolean taken) {
     watch.founding(own);
     ping();
-    respond(new Greeting(TWO, 7, theirs, List.of(new Contact(THREE, 7, ELSEWHERE))));
+    respond(new Greeting(TWO, 7, theirs, List.of(new Contact(THREE, 7, ELSEWHERE)), 0));
     assertThat(three.outbound().reportedHost()).isEqualTo(taken ? ELSEWHERE : null);
     assertThat(closed).isEmpty();
 
-    respond(new Greeting(THREE, 7, theirs, List.of()));
+    respond(new Greeting(THREE, 7, theirs, List.of(), 0));
     assertThat(three.outbound().reportedHost()).isEqualTo(taken ? HERE : null);
     assertThat(closed).as("the connection to the wrong peer").hasSize(1);
   }
@@ -64,7 +64,7 @@ class LinkWatchTest {
     long begunNanos = System.nanoTime();
     ping();
     if (!certificateTells) {
-      respond(new Greeting(THREE, 7, 0, List.of()));
+      respond(new Greeting(THREE, 7, 0, List.of(), 0));
     }
     await("the host is dialed again")
         .until(
@@ -98,6 +98,19 @@ class LinkWatchTest {
     assertThat(two.check()).isNull();
   }
 
+  @Test
+  void aConnectionIsSilentOnceItsLastGreetingIsOld() {
+    assertThat(two.mayDeliver()).isFalse();
+    ping();
+    await("no longer new").until(() -> !two.mayDeliver());
+    Greeting greeting = new Greeting(TWO, 7, 0, List.of(), 1);
+    long minute = 60_000_000_000L;
+    two.outbound().greeted(dialed.get(0), greeting, System.nanoTime() + minute);
+    assertThat(two.mayDeliver()).isTrue();
+    two.outbound().greeted(dialed.get(0), greeting, System.nanoTime() - minute);
+    assertThat(two.mayDeliver()).isFalse();
+  }
+
   private void ping() {
     two.write(new byte[0], 0, 0, 0);
   }
@@ -107,7 +120,8 @@ class LinkWatchTest {
   }
 
   private PeerLink linkTo(PeerId peer) {
-    return new PeerLink(peer, HostAndPort.fromParts(HERE.getHostAddress(), 1), Mute::new, 1);
+    return new PeerLink(
+        peer, HostAndPort.fromParts(HERE.getHostAddress(), 1), Mute::new, 1, LinkTiming.DEFAULT);
   }
 
   private final class Mute implements PeerConnection {

@@ -15,7 +15,7 @@ import java.net.Socket;
 import java.util.Arrays;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import org.jgroups.blocks.cs.NioServer;
+import org.jgroups.protocols.TCP;
 import org.jgroups.stack.IpAddress;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +26,9 @@ class NioPeerConnectionTest {
   void aPingAndAFrameDoNotMixWhileTheKernelIsFull() throws Exception {
     byte[] frame = new byte[8 << 20];
     Arrays.fill(frame, (byte) 7);
-    try (NioServer server = new NioServer(LOOPBACK, 0);
+    TCP protocol = new TCP();
+    protocol.setBindAddr(LOOPBACK).setThreadFactory(new LastingSelector());
+    try (SelectorServer server = new SelectorServer(protocol, source -> new SlowPacket(() -> {}));
         ServerSocket receiver = new ServerSocket(0, 1, LOOPBACK)) {
       server.sendBufferSize(64 << 10);
       server.start();
@@ -56,7 +58,7 @@ class NioPeerConnectionTest {
     }
   }
 
-  private static PeerConnection connect(NioServer server, int port) throws Exception {
+  private static PeerConnection connect(SelectorServer server, int port) throws Exception {
     PeerLink link =
         new PeerLink(
             new PeerId(2),
@@ -64,7 +66,8 @@ class NioPeerConnectionTest {
             address -> {
               throw new IOException("the link is not used");
             },
-            1);
+            1,
+            LinkTiming.DEFAULT);
     PeerConnection connection = new NioPeerConnection(new IpAddress(LOOPBACK, port), server, link);
     connection.open();
     return connection;

@@ -17,7 +17,7 @@ class OutboundHalfTest {
   private static final PeerId PEER = new PeerId(2);
   private static final InetAddress HERE = InetAddresses.forString("127.0.0.2");
   private static final InetAddress ELSEWHERE = InetAddresses.forString("127.0.0.3");
-  private static final Greeting GREETING = new Greeting(PEER, 7, 0, List.of());
+  private static final Greeting GREETING = new Greeting(PEER, 7, 0, List.of(), 0);
 
   private final PeerLink link =
       new PeerLink(
@@ -26,7 +26,8 @@ class OutboundHalfTest {
           address -> {
             throw new IOException("nothing is sent here");
           },
-          1);
+          1,
+          LinkTiming.DEFAULT);
   private final DialedAddress dialed = new DialedAddress(link, HERE, 1);
   private final OutboundHalf half = link.outbound();
 

@@ -35,6 +35,7 @@ final class TestPeer implements Transport.Listener, AutoCloseable {
   final JGroupsTransport transport;
   final BlockingQueue<Received> received = new LinkedBlockingQueue<>();
   final BlockingQueue<PeerId> disconnected = new LinkedBlockingQueue<>();
+  final BlockingQueue<PeerId> receiving = new LinkedBlockingQueue<>();
   private volatile boolean echoes;
 
   private TestPeer(TransportSettings settings) {
@@ -188,6 +189,11 @@ final class TestPeer implements Transport.Listener, AutoCloseable {
   @Override
   public void disconnected(PeerId peer) {
     disconnected.add(peer);
+  }
+
+  @Override
+  public void progressed(PeerId peer) {
+    receiving.add(peer);
   }
 
   @Override

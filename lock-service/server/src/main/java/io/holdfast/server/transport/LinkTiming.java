@@ -1,0 +1,35 @@
+package io.holdfast.server.transport;
+
+import io.holdfast.raft.core.Timing;
+import java.util.concurrent.TimeUnit;
+
+/** Derives the transport's deadlines from Raft's timing. */
+record LinkTiming(Timing raft) {
+  static final LinkTiming DEFAULT = new LinkTiming(Timing.DEFAULT);
+
+  /** Every link is checked and pinged this often, so it is connected before Raft needs it. */
+  static final long CHECK_MILLIS = 500;
+
+  private static final long CONNECT_MILLIS_MIN = 300;
+
+  /** What a cold JVM on a busy machine may need to compute a TLS handshake. */
+  private static final long HANDSHAKE_WORK_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+  /**
+   * Beyond this round trip, a peer's votes come too late. The kernel alone would wait two minutes
+   * for a peer that has moved, while its name already leads to the new address.
+   */
+  int connectMillis() {
+    return (int) Math.max(CONNECT_MILLIS_MIN, raft.electionTimeoutMaxMillis());
+  }
+
+  /** For the connect and the TLS handshake together. */
+  long handshakeNanos() {
+    return HANDSHAKE_WORK_NANOS + raft.silenceNanos();
+  }
+
+  /** {@link Timing#silenceNanos} in checks, rounded up. */
+  int silenceChecks() {
+    return (int) ((raft.silenceNanos() - 1) / TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS) + 1);
+  }
+}
