@@ -109,6 +109,7 @@ jobs:
           - nightly-deployment
           - nightly-peers
           - nightly-ageing
+          - nightly-links
           - nightly-storage
           - nightly-sweeps
           - nightly-interleavings

@@ -38,7 +38,9 @@ class PartsTest {
       String[] row = line.split(" *\\| *", -1);
       assertThat(row).as(line).hasSize(7);
       assertThat(row[1]).as("the lane of %s", row[0]).isIn("first", "1", "2", "idle", "last");
-      assertThat(row[2]).as("the needs of %s", row[0]).isIn("jdk", "all", "uml", "proxies");
+      assertThat(row[2])
+          .as("the needs of %s", row[0])
+          .isIn("jdk", "all", "uml", "proxies", "links");
       return new Part(row[0], Integer.parseInt(row[3]), List.of(row[5].split(" ", -1)), row[6]);
     }
 

@@ -44,8 +44,11 @@ sub attributes {
   return %attributes;
 }
 
-# The finest clock of perl-base has steps of 10 ms.
+# The finest clock of perl-base has steps of 10 ms. 'perl -MTime::HiRes' gives exact delays.
+my $exact = defined &Time::HiRes::time;
+
 sub now_millis {
+  return 1000 * Time::HiRes::time() if $exact;
   sysseek $uptime, 0, 0 and sysread $uptime, my $seconds, 64 or die "/proc/uptime: $!\n";
   return sprintf '%.0f', 1000 * (split ' ', $seconds)[0];
 }
@@ -99,7 +102,7 @@ exit if fork // die "fork: $!\n";
 open STDOUT, '>', '/dev/null' and open STDERR, '>', "$directory/errors" or die "$directory: $!\n";
 
 for (my $reported = 0; -e "$directory/on";) {
-  receive(@held ? 0.005 : 0.1);
+  receive(!@held ? 0.1 : $exact ? ($held[0]{due} - now_millis()) / 1000 : 0.005);
   my $now = now_millis();
   release() while @held && $held[0]{due} <= $now;
   next if $now < $reported + 100;

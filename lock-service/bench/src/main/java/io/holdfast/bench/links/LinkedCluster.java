@@ -1,0 +1,125 @@
+package io.holdfast.bench.links;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.cli.cluster.ChildProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Three members of a system. The third is at the far end of the {@link Link}, and follows. */
+abstract class LinkedCluster implements AutoCloseable {
+  static final int FAR = 3;
+
+  /** The random data in each entry that {@link #writeEntry} makes. */
+  static final int ENTRY_BYTES = 10_000;
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final List<ChildProcess> members = new ArrayList<>();
+
+  /** The shortest election timeout is given; the longest is twice that. */
+  abstract List<String> command(int member, Path directory, int electionMillis) throws IOException;
+
+  /** Responds with 200 once a member serves. */
+  abstract String readyPath();
+
+  abstract void writeEntry() throws IOException, InterruptedException;
+
+  /** Writes until only a snapshot can serve a member that has missed it, and returns its size. */
+  abstract long outrunLog() throws IOException, InterruptedException;
+
+  abstract long appliedIndex(int member) throws IOException, InterruptedException;
+
+  abstract boolean hasReceivedSnapshot() throws IOException, InterruptedException;
+
+  final void start(Path directory, int electionMillis) throws IOException, InterruptedException {
+    Files.createDirectories(directory);
+    for (int member = 1; member <= FAR; member++) {
+      List<String> command = new ArrayList<>(member == FAR ? Link.AT_FAR_END : List.of());
+      command.addAll(command(member, directory, electionMillis));
+      members.add(
+          new ChildProcess(
+              "member " + member,
+              new ProcessBuilder(command),
+              directory.resolve(member + ".log"),
+              ChildProcess.Logged.ALL));
+      if (member > 1) {
+        awaitReady(member);
+      }
+    }
+    awaitReady(1);
+  }
+
+  private void awaitReady(int member) throws InterruptedException {
+    members.get(member - 1).await("it serves", TIMEOUT, () -> get(member, readyPath()).length > 0);
+  }
+
+  static String peerAddress(int member) {
+    return (member == FAR ? Link.FAR : Link.NEAR) + ":" + (7_800 + member);
+  }
+
+  static int clientPort(int member) {
+    return 7_070 + member;
+  }
+
+  final byte[] get(int member, String path) throws IOException, InterruptedException {
+    return send(request(member, path));
+  }
+
+  final JsonNode getJson(int member, String path) throws IOException, InterruptedException {
+    return JSON.readTree(get(member, path));
+  }
+
+  final JsonNode post(int member, String path, Map<String, ?> body)
+      throws IOException, InterruptedException {
+    return JSON.readTree(
+        send(
+            request(member, path)
+                .header("content-type", "application/json")
+                .POST(BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body)))));
+  }
+
+  final boolean hasCounted(int member, String metric) throws IOException, InterruptedException {
+    return new String(get(member, "/metrics"), UTF_8)
+        .lines()
+        .anyMatch(
+            line ->
+                line.startsWith(metric)
+                    && Double.parseDouble(line.substring(line.lastIndexOf(' '))) > 0);
+  }
+
+  private static HttpRequest.Builder request(int member, String path) {
+    String host = member == FAR ? Link.FAR_DIRECT : Link.NEAR;
+    return HttpRequest.newBuilder(URI.create("http://" + host + ":" + clientPort(member) + path))
+        .timeout(TIMEOUT);
+  }
+
+  private byte[] send(HttpRequest.Builder request) throws IOException, InterruptedException {
+    HttpResponse<byte[]> response = http.send(request.build(), BodyHandlers.ofByteArray());
+    if (response.statusCode() / 100 != 2) {
+      throw new IOException(response + ": " + new String(response.body(), UTF_8));
+    }
+    return response.body();
+  }
+
+  @Override
+  public final void close() {
+    ChildProcess.stopAll(members);
+  }
+}

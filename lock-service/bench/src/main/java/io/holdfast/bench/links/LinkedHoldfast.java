@@ -1,0 +1,95 @@
+package io.holdfast.bench.links;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
+
+/** Holdfast, filled with held locks that have long random names. */
+final class LinkedHoldfast extends LinkedCluster {
+  private static final int NAME_BYTES = 500;
+  private static final int ENTRIES_PER_SESSION = 100;
+
+  private final Path launcher;
+  private final int snapshotEntries;
+  private final Random random = new Random(1);
+  private long session;
+  private int written;
+
+  /** The log has room for so many calls of {@link #writeEntry}. */
+  LinkedHoldfast(Path launcher, int entries) {
+    this.launcher = launcher;
+    this.snapshotEntries = entries + 100;
+  }
+
+  @Override
+  List<String> command(int member, Path directory, int electionMillis) throws IOException {
+    StringJoiner peers = new StringJoiner(",");
+    for (int each = 1; each <= FAR; each++) {
+      peers.add(each + "=" + peerAddress(each) + ":" + clientPort(each));
+    }
+    List<String> settings =
+        List.of(
+            "cluster.id = links",
+            "cluster.peers = " + peers,
+            "peer.id = " + member,
+            "cluster.found = " + (member == 1),
+            "peer.trust-network = true",
+            "client.bind-host = 0.0.0.0",
+            "data.dir = " + directory.resolve("data-" + member),
+            "raft.election-timeout-min-millis = " + electionMillis,
+            "raft.election-timeout-max-millis = " + 2 * electionMillis,
+            "snapshot.log-entries = " + snapshotEntries,
+            "snapshot.entries-kept = 0");
+    Path file = Files.write(directory.resolve(member + ".properties"), settings);
+    return List.of(launcher.toString(), "server", "--config", file.toString());
+  }
+
+  @Override
+  String readyPath() {
+    return "/health/ready";
+  }
+
+  @Override
+  void writeEntry() throws IOException, InterruptedException {
+    if (written++ % ENTRIES_PER_SESSION == 0) {
+      session = openSession();
+    }
+    List<String> names = Stream.generate(this::name).limit(ENTRY_BYTES / NAME_BYTES).toList();
+    post(1, "/v1/acquire-all", Map.of("session", session, "locks", names));
+  }
+
+  private String name() {
+    byte[] bytes = new byte[NAME_BYTES / 2];
+    random.nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
+  }
+
+  private long openSession() throws IOException, InterruptedException {
+    return post(1, "/v1/sessions", Map.of("ttlMillis", 900_000)).required("session").asLong();
+  }
+
+  /** A backup is a snapshot with a short header. */
+  @Override
+  long outrunLog() throws IOException, InterruptedException {
+    while (appliedIndex(1) <= snapshotEntries) {
+      session = openSession();
+    }
+    return get(1, "/v1/snapshot").length;
+  }
+
+  @Override
+  long appliedIndex(int member) throws IOException, InterruptedException {
+    return getJson(member, "/v1/cluster").required("appliedIndex").asLong();
+  }
+
+  @Override
+  boolean hasReceivedSnapshot() throws IOException, InterruptedException {
+    return hasCounted(FAR, "holdfast_peer_snapshots_restored_total");
+  }
+}
