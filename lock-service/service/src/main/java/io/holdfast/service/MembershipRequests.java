@@ -155,11 +155,18 @@ final class MembershipRequests {
             });
   }
 
+  /** A refused addition names the field {@code peer} only if that id can never be used again. */
+  private @Nullable PeerId retiredPeer(Request request) {
+    return request instanceof Request.AddMember add
+        ? parse(add.peer()).filter(configuration().retired()::contains).orElse(null)
+        : null;
+  }
+
   private void failed(Call call, ProposalFailure why) {
     if (why instanceof ProposalFailure.OutcomeUnknown unknown) {
       finish(call, Refusals.outcomeUnknown(unknown.reason()));
     } else if (why instanceof ProposalFailure.Refused refused) {
-      finish(call, refusal(null, refused.reason()));
+      finish(call, refusal(retiredPeer(call.request()), refused.reason()));
     } else if (why instanceof ProposalFailure.Busy busy) {
       finish(call, refusal(null, busy.reason() + "; retry when it has finished"));
     } else {

@@ -85,9 +85,17 @@ class MembersTest {
           .as("asked again")
           .isInstanceOf(Reply.MemberList.class);
       assertThat(
-              errorOf(elsewhere.call(new Request.AddMember(leader.id().toString(), "h:1", "h:2"))))
+              (Reply.Failed)
+                  elsewhere.call(new Request.AddMember(leader.id().toString(), "h:1", "h:2")))
           .as("an identity is never used again")
-          .isEqualTo(ErrorCode.MEMBERSHIP_REFUSED);
+          .returns(ErrorCode.MEMBERSHIP_REFUSED, Reply.Failed::error)
+          .returns("peer", Reply.Failed::field);
+      assertThat(
+              (Reply.Failed)
+                  elsewhere.call(new Request.AddMember(other.id().toString(), "h:1", "h:2")))
+          .as("an identity that is in use")
+          .returns(ErrorCode.MEMBERSHIP_REFUSED, Reply.Failed::error)
+          .returns(null, Reply.Failed::field);
       cluster.world.runMillis(1_000);
       assertThat(leader.service().state())
           .isEqualTo(new PeerState(true, false, "is not a member of the cluster"));

@@ -23,16 +23,18 @@ public final class Problem extends RuntimeException {
 
   private final Kind kind;
   private final String code;
+  private final String field;
   private final String detail;
 
   public Problem(Kind kind, String message) {
-    this(kind, "", message);
+    this(kind, "", "", message);
   }
 
-  private Problem(Kind kind, String code, String detail) {
+  private Problem(Kind kind, String code, String field, String detail) {
     super(code.isEmpty() ? detail : code + ": " + detail);
     this.kind = kind;
     this.code = code;
+    this.field = field;
     this.detail = detail;
   }
 
@@ -50,12 +52,21 @@ public final class Problem extends RuntimeException {
       detail = "a peer runs an older version without the states of jobs; upgrade all peers";
     }
     String cause = status == 405 ? "the peer runs an older version without this command: " : "";
-    return new Problem(kind, code, cause + detail);
+    return new Problem(kind, code, body.path("field").asText(""), cause + detail);
   }
 
   /** The service's error code, such as {@code not-found}; empty if it gave none. */
   public String code() {
     return code;
+  }
+
+  /**
+   * Whether a member could not be added because a removed peer had its id. Peers up to preview 7
+   * name no field, so their sentence decides.
+   */
+  public boolean refusesRetiredPeer() {
+    return code.equals("membership-refused")
+        && (field.equals("peer") || detail.contains("was removed before"));
   }
 
   /** The message without the error's code. */

@@ -40,9 +40,6 @@ public final class Pod {
   /** A pod that was killed cannot leave by itself. After so long the leader removes it. */
   private static final long GONE_MILLIS = Duration.ofSeconds(30).toMillis();
 
-  /** In the leader's refusal of a number that a removed peer had. */
-  private static final String RETIRED = "was removed before";
-
   private static final int GENERATIONS_MAX = 600;
 
   private final Place place;
@@ -206,7 +203,7 @@ public final class Pod {
         LOG.info("joining the cluster as peer-{}", number);
         return Optional.of(Identity.among(grown, restore, number));
       } catch (Problem refused) {
-        if (!String.valueOf(refused.getMessage()).contains(RETIRED)) {
+        if (!refused.refusesRetiredPeer()) {
           return none(String.valueOf(refused.getMessage()));
         }
       }
