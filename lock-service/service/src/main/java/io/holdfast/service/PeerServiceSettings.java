@@ -149,7 +149,7 @@ public record PeerServiceSettings(
       return new Times(
           2 * electionTimeoutMaxMillis,
           Math.max(DEFAULT.answerMillis, 4 * electionTimeoutMaxMillis),
-          DEFAULT.handOverMillis,
+          Math.max(DEFAULT.handOverMillis, electionTimeoutMaxMillis / 6),
           DEFAULT.retryMillis,
           DEFAULT.attendedStepMillis);
     }
