@@ -18,13 +18,16 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The links between peers: delay, loss, duplication, overtaking, cuts, clogs. */
+/** The links between peers: delay, bandwidth, loss, duplication, overtaking, cuts, clogs. */
 public final class PeerNetwork {
   /** Sees every message when it leaves, lost or not, and when it reaches a process. */
   public interface Watcher {
     void leaving(PeerId from, PeerId to, Message message);
 
     void arrived(PeerId from, PeerId to, Message message);
+
+    /** A process learns that part of a large message has arrived from a peer. */
+    default void progressed(PeerId self, PeerId peer) {}
   }
 
   /**
@@ -49,6 +52,9 @@ public final class PeerNetwork {
 
   private static final String CLUSTER = "simulated";
 
+  /** How often the receiver learns of a message that is still arriving. */
+  private static final long PROGRESS_NANOS = 20_000_000;
+
   private final SimWorld world;
   private final List<Watcher> watchers = new ArrayList<>();
   private final Link[][] links;
@@ -68,6 +74,9 @@ public final class PeerNetwork {
     private long distanceNanos;
     private long cloggedUntilNanos;
     private long lastArrivalNanos;
+    private long bitsPerSecond;
+    private long busyUntilNanos;
+    private long carriedBytes;
 
     private Link(RandomGenerator random) {
       this.random = random;
@@ -156,6 +165,22 @@ public final class PeerNetwork {
     link(other, one).distanceNanos = nanos;
   }
 
+  /** Limits both directions between two peers, so that messages queue up; 0 lifts the limit. */
+  public void setBandwidth(PeerId one, PeerId other, long bitsPerSecond) {
+    link(one, other).bitsPerSecond = bitsPerSecond;
+    link(other, one).bitsPerSecond = bitsPerSecond;
+  }
+
+  /** The bytes of all frames that entered a link while its bandwidth was limited. */
+  public long carriedBytes(PeerId from, PeerId to) {
+    return link(from, to).carriedBytes;
+  }
+
+  /** How long a message that is sent now waits for those ahead of it. */
+  public long queueNanos(PeerId from, PeerId to) {
+    return Math.max(0, link(from, to).busyUntilNanos - world.now());
+  }
+
   public void cut(PeerId from, PeerId to) {
     link(from, to).cut = true;
   }
@@ -215,6 +240,9 @@ public final class PeerNetwork {
     if (conditions.loss() > 0 && SeededRandom.chance(link.random, conditions.loss())) {
       return;
     }
+    if (link.bitsPerSecond > 0) {
+      occupy(from.self, to, from.codec.encode(sender, List.of(to), message).length);
+    }
     deliverLater(link, sender, to, message);
     if (conditions.duplication() > 0
         && SeededRandom.chance(link.random, conditions.duplication())) {
@@ -222,9 +250,32 @@ public final class PeerNetwork {
     }
   }
 
+  private void occupy(PeerId from, PeerId to, int bytes) {
+    Link link = link(from, to);
+    long start = freeAtNanos(link);
+    link.carriedBytes += bytes;
+    link.busyUntilNanos = start + bytes * 8_000_000_000L / link.bitsPerSecond;
+    for (long at = start + PROGRESS_NANOS; at < link.busyUntilNanos; at += PROGRESS_NANOS) {
+      world.at(at + link.distanceNanos, () -> progressed(to, from));
+    }
+  }
+
+  private void progressed(PeerId self, PeerId peer) {
+    Port port = ports.get(self);
+    Transport.Listener listener = port == null ? null : port.listener;
+    if (listener != null && !link(peer, self).cut) {
+      watchers.forEach(it -> it.progressed(self, peer));
+      listener.progressed(peer);
+    }
+  }
+
+  private long freeAtNanos(Link link) {
+    return Math.max(world.now(), Math.max(link.cloggedUntilNanos, link.busyUntilNanos));
+  }
+
   private void deliverLater(Link link, Sender sender, PeerId to, Message message) {
     PeerId from = sender.peer();
-    long at = Math.max(world.now(), link.cloggedUntilNanos) + delayNanos(link);
+    long at = freeAtNanos(link) + delayNanos(link);
     if (conditions.lateRate() > 0 && SeededRandom.chance(link.random, conditions.lateRate())) {
       double skewed = link.random.nextDouble();
       at += 5_000_000L + (long) (skewed * skewed * 2_000_000_000L);

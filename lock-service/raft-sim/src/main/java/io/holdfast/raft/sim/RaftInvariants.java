@@ -226,6 +226,11 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
   }
 
   @Override
+  public void progressed(PeerId self, PeerId peer) {
+    timing.progressed(self, peer);
+  }
+
+  @Override
   public void arrived(PeerId from, PeerId to, Message message) {
     timing.arrived(from, to, message);
   }

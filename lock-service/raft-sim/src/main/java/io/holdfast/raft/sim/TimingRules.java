@@ -75,6 +75,15 @@ public final class TimingRules {
     known.askedForVote |= message instanceof VoteRequest;
   }
 
+  /** Part of a large message counts like a message. */
+  void progressed(PeerId self, PeerId peer) {
+    Seen known = seen.get(self);
+    if (known != null) {
+      known.arrivedFrom.add(peer);
+      known.leaderSpoke |= known.leader.equals(Optional.of(peer));
+    }
+  }
+
   void turned(SimPeer peer) {
     Seen before = seen.get(peer.id());
     if (before == null || peer.degraded().isPresent()) {

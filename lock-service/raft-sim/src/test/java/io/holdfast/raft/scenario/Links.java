@@ -113,6 +113,11 @@ final class Links implements PeerNetwork.Watcher {
   }
 
   @Override
+  public void progressed(PeerId self, PeerId peer) {
+    next.progressed(self, peer);
+  }
+
+  @Override
   public void arrived(PeerId from, PeerId to, Message message) {
     next.arrived(from, to, message);
   }

@@ -138,8 +138,9 @@ final class RaftCluster {
     founding =
         Configuration.ofVoters(
             IntStream.rangeClosed(1, size).mapToObj(RaftCluster::member).toList());
+    Timing timing = adjust.apply(RaftNodeSettings.defaults(new PeerId(1), founding)).timing();
     invariants =
-        new RaftInvariants(world, new TimingRules(world, Timing.DEFAULT.electionTimeoutMaxNanos()));
+        new RaftInvariants(world, new TimingRules(world, timing.electionTimeoutMaxNanos()));
     invariants.founded(founding);
     links = new Links(world, PEERS_MAX, invariants);
     founding.members().values().forEach(this::place);

@@ -3,18 +3,22 @@ package io.holdfast.raft.scenario;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.Role;
+import io.holdfast.raft.driver.CatchUp;
 import io.holdfast.raft.driver.NodeListener;
 import io.holdfast.raft.driver.RaftNode;
 import io.holdfast.raft.sim.ModelDisk;
 import io.holdfast.raft.sim.PeerNetwork;
 import io.holdfast.raft.sim.SimPeer;
 import io.holdfast.raft.sim.SimWorld;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A peer that runs a bare node over a {@link ChainMachine}. */
 final class RaftPeer extends SimPeer {
+  private final List<CatchUp> catchUps = new ArrayList<>();
   private final SimWorld world;
   private final ModelDisk disk;
 
@@ -57,6 +61,10 @@ final class RaftPeer extends SimPeer {
       throw new AssertionError(id() + " is down");
     }
     return node;
+  }
+
+  List<CatchUp> catchUps() {
+    return catchUps;
   }
 
   ChainMachine machine() {
@@ -119,6 +127,11 @@ final class RaftPeer extends SimPeer {
 
   /** Compares the state with that of the others after every entry and every snapshot. */
   private final class Compared implements NodeListener<Long> {
+    @Override
+    public void catchingUp(CatchUp progress) {
+      catchUps.add(progress);
+    }
+
     @Override
     public void applied(EntryId id, Long result) {
       chains.putIfAbsent(id.index(), machine().chain());

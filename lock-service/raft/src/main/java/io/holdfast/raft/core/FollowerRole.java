@@ -1,10 +1,12 @@
 package io.holdfast.raft.core;
 
 import io.holdfast.raft.Entry;
+import io.holdfast.raft.EntryId;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotId;
 import io.holdfast.raft.log.ConflictSearch;
 import io.holdfast.raft.message.MatchResult;
+import io.holdfast.raft.message.MatchResult.IndexNotMatched;
 import io.holdfast.raft.message.MatchResult.Matched;
 import io.holdfast.raft.message.Message.AppendEntries;
 import io.holdfast.raft.message.Message.AppendEntriesReply;
@@ -17,10 +19,12 @@ import java.util.List;
 /** What a peer does with the messages of its term's leader (Raft paper §5.3, §7). */
 final class FollowerRole {
   private final RaftState state;
+  private long nextReceiptNanos;
   private long attestedBeforeRollback;
 
   FollowerRole(RaftState state) {
     this.state = state;
+    this.nextReceiptNanos = state.now();
   }
 
   /** How far this peer has attested its log before its disk was put back; 0 if it never was. */
@@ -94,6 +98,25 @@ final class FollowerRole {
     boolean follows = heartbeat.commit() <= state.commitIndex();
     state.outbox.send(
         from, new HeartbeatReply(state.currentTerm(), follows ? heartbeat.round() : 0));
+  }
+
+  /**
+   * Stands in for the heartbeats that wait behind a large message. The receipt is a refusal at
+   * index 0, which leaders of every release take as a sign of life and otherwise ignore. A peer
+   * that knows no leader sends it too, because the message may be from one.
+   */
+  void onPartialMessage(PeerId from) {
+    if (from.equals(state.leader())) {
+      state.clock.leaderContact(state.now());
+    } else if (state.leader() != null || state.isRestored()) {
+      return;
+    }
+    if (state.now() - nextReceiptNanos >= 0) {
+      nextReceiptNanos = state.now() + state.timing.heartbeatNanos();
+      MatchResult nothing = new IndexNotMatched(state.log().lastIndex());
+      state.outbox.send(
+          from, new AppendEntriesReply(state.currentTerm(), EntryId.NONE, nothing, 0));
+    }
   }
 
   void onInstallSnapshot(PeerId from, InstallSnapshot request) {

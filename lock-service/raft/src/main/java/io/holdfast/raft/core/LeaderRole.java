@@ -98,7 +98,7 @@ final class LeaderRole {
                 !configuration.members().containsKey(peer) && !reconfiguration.isRemovedPeer(peer));
     for (PeerId member : configuration.members().keySet()) {
       if (!member.equals(state.self) && !trackers.containsKey(member)) {
-        trackers.put(member, newTracker(member, nextIndex));
+        trackers.put(member, newTracker(member, configuration.member(member).store(), nextIndex));
       }
     }
     PeerId target = transfer.target();
@@ -107,14 +107,16 @@ final class LeaderRole {
     }
   }
 
-  private PeerTracker newTracker(PeerId peer, long nextIndex) {
+  private PeerTracker newTracker(PeerId peer, long store, long nextIndex) {
     return new PeerTracker(
         peer,
-        state.configuration().member(peer).store(),
+        store,
         nextIndex,
         state.now(),
-        state.limits.inflightMessagesMax(),
-        state.limits.inflightBytesMax());
+        new PeerTracker.Limits(
+            state.limits.inflightMessagesMax(),
+            state.limits.inflightBytesMax(),
+            state.timing.electionTimeoutMinNanos()));
   }
 
   Collection<PeerTracker> trackers() {
@@ -313,7 +315,7 @@ final class LeaderRole {
       heard(tracker, reply.round());
       tracker.heartbeatAnswered(reply.round() != 0);
     } else if (message instanceof InstallSnapshotReply reply) {
-      heard(tracker, reply.round());
+      tracker.heard(state.now()); // Its round only identifies the chunk.
       onInstallSnapshotReply(tracker, reply);
     }
   }
@@ -331,14 +333,7 @@ final class LeaderRole {
 
   /** The peer speaks with another store than before, and nothing is known about the new one. */
   private PeerTracker anotherStore(Sender from) {
-    PeerTracker fresh =
-        new PeerTracker(
-            from.peer(),
-            from.store(),
-            state.log().lastIndex() + 1,
-            state.now(),
-            state.limits.inflightMessagesMax(),
-            state.limits.inflightBytesMax());
+    PeerTracker fresh = newTracker(from.peer(), from.store(), state.log().lastIndex() + 1);
     PeerTracker former = trackers.put(from.peer(), fresh);
     if (former != null && state.configuration().names(from.peer(), former.store())) {
       replacedStores.put(from.peer(), former.store());
@@ -349,7 +344,7 @@ final class LeaderRole {
   private void onAppendEntriesReply(PeerTracker tracker, AppendEntriesReply reply) {
     MatchResult result = reply.result();
     if (result instanceof Matched matched) {
-      onMatched(tracker, matched.matchIndex());
+      onMatched(tracker, reply.previous().index(), matched.matchIndex());
     } else if (result instanceof Held || result instanceof Lost) {
       // A peer of the first release that lost its store. It is taken back once it runs this
       // program.
@@ -359,7 +354,7 @@ final class LeaderRole {
     }
   }
 
-  private void onMatched(PeerTracker tracker, long matchIndex) {
+  private void onMatched(PeerTracker tracker, long previousIndex, long matchIndex) {
     if (matchIndex > state.log().lastIndex()) {
       throw new IllegalStateException(
           tracker
@@ -368,7 +363,7 @@ final class LeaderRole {
               + " beyond the leader's log "
               + state.log().last());
     }
-    if (tracker.matched(matchIndex, state.log().headIndex())) {
+    if (tracker.matched(previousIndex, matchIndex, state.log().headIndex())) {
       advanceCommit();
       noteCommitToTell(tracker);
     }
@@ -384,11 +379,14 @@ final class LeaderRole {
       }
       tracker.snapshotInstalled(index);
       advanceCommit();
+    } else if (reply.round() == 0) {
+      tracker.needsNewerSnapshot(
+          true); // It answers no chunk: the peer's storage rejected the bytes.
     }
     state.outbox.snapshotReplied(new Ready.ReceivedReply(tracker.peer(), reply));
   }
 
-  /** Every answer of the current term is a sign of life and confirms its round. */
+  /** An answer of the current term is a sign of life and confirms its round. */
   private void heard(PeerTracker tracker, long round) {
     tracker.heard(state.now());
     tracker.acknowledgedRound(round);

@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -133,6 +134,19 @@ public final class RaftCore {
       if (!newcomers.isFounding() && state.mayCampaign()) {
         roles.becomePreCandidate();
       }
+    }
+  }
+
+  /**
+   * Part of a large message has arrived from a peer. Heartbeats or their replies wait behind it, so
+   * it resets the same timers as they do. It confirms no round.
+   */
+  public void linkProgressed(PeerId peer) {
+    PeerTracker tracker = roles.leading == null ? null : roles.leading.tracker(peer);
+    if (tracker != null) {
+      tracker.heard(state.now());
+    } else if (roles.leading == null && degradedReason == null) {
+      messages.follower().onPartialMessage(peer);
     }
   }
 
@@ -258,13 +272,18 @@ public final class RaftCore {
   /**
    * A snapshot of this peer's own state is durable.
    *
-   * @param retainedMax no more entries before it stay in the log, whatever the settings say
+   * @param retainedMax no more entries before it stay in the log, whatever the settings say. Unless
+   *     it is 0, a follower that is catching up keeps what it needs of those since the previous
+   *     snapshot
    */
   public void snapshotTaken(SnapshotDescriptor snapshot, long retainedMax) {
     if (roles.leading != null) {
       roles.leading.sendToSpares(); // Or they would need the snapshot.
     }
-    state.snapshotTaken(snapshot, retainedMax);
+    long previous = snapshot().map(last -> last.last().index()).orElse(0L);
+    long needed = retainedMax == 0 ? Long.MAX_VALUE : catchUpIndex().orElse(Long.MAX_VALUE);
+    state.snapshotTaken(snapshot, retainedMax, Math.max(previous, needed));
+    trackers().forEach(tracker -> tracker.needsNewerSnapshot(false));
   }
 
   /**
@@ -290,6 +309,7 @@ public final class RaftCore {
     PeerTracker tracker = roles.leading == null ? null : roles.leading.tracker(peer);
     if (tracker != null) {
       tracker.snapshotFailed();
+      tracker.needsNewerSnapshot(true);
     }
   }
 
@@ -393,6 +413,11 @@ public final class RaftCore {
    */
   public int commonFeatureLevel() {
     return roles.leading == null ? 0 : roles.leading.commonFeatureLevel();
+  }
+
+  /** The time that was last observed. */
+  public long nowNanos() {
+    return state.now();
   }
 
   public PeerId self() {
@@ -524,6 +549,15 @@ public final class RaftCore {
 
   public Optional<String> degradedReason() {
     return Optional.ofNullable(degradedReason);
+  }
+
+  /** The lowest match index of the followers that are catching up; empty if none is. */
+  public OptionalLong catchUpIndex() {
+    return trackers().stream()
+        .filter(tracker -> tracker.isCatchingUp(state.now()))
+        .filter(tracker -> !tracker.needsNewerSnapshot())
+        .mapToLong(PeerTracker::matchIndex)
+        .min();
   }
 
   /** What this leader knows of the other members; empty when it does not lead. */

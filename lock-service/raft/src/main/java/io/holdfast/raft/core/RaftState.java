@@ -373,7 +373,7 @@ final class RaftState {
   }
 
   /** A snapshot of this peer's own state is durable: what it covers may be compacted. */
-  void snapshotTaken(SnapshotDescriptor taken, long retainedMax) {
+  void snapshotTaken(SnapshotDescriptor taken, long retainedMax, long keptAfter) {
     long index = taken.last().index();
     if (index > appliedIndex || index < log.headIndex()) {
       return;
@@ -381,7 +381,7 @@ final class RaftState {
     if (snapshot == null || index >= snapshot.last().index()) {
       snapshot = taken;
     }
-    long newHead = index - Math.min(retainedEntries, retainedMax);
+    long newHead = Math.min(keptAfter, index - Math.min(retainedEntries, retainedMax));
     if (newHead > log.headIndex()) {
       EntryId head = log.idAt(newHead);
       log.compactTo(newHead);

@@ -19,9 +19,9 @@ import java.util.List;
  */
 final class Replicator {
   /** A message of this round of sending, and who gets it so far. */
-  private record Composed(AppendEntries message, List<PeerId> receivers) {
-    boolean serves(long previousIndex, boolean empty) {
-      return message.previous().index() == previousIndex && message.entries().isEmpty() == empty;
+  private record Composed(AppendEntries message, int bytesMax, List<PeerId> receivers) {
+    boolean serves(long previousIndex, int wantedBytesMax) {
+      return message.previous().index() == previousIndex && bytesMax == wantedBytesMax;
     }
   }
 
@@ -50,6 +50,7 @@ final class Replicator {
       long next = tracker.nextIndex();
       boolean probing = tracker.state() == PeerTracker.State.PROBE;
       if (next > log.lastIndex() && !probing) {
+        tracker.backlogSent();
         break;
       }
       if (next - 1 < log.headIndex()) {
@@ -86,35 +87,36 @@ final class Replicator {
     long ticket = state.nextFetchTicket();
     tracker.fetching(ticket);
     long to = Math.min(state.log().firstCachedIndex(), state.log().lastIndex() + 1);
-    state.outbox.fetch(new LogStorage.Fetch(ticket, from, to, state.limits.appendBytesMax()));
+    state.outbox.fetch(
+        new LogStorage.Fetch(ticket, from, to, tracker.appendBytes(state.limits.appendBytesMax())));
   }
 
   private void send(PeerTracker tracker, boolean empty, long round) {
     long previousIndex = tracker.nextIndex() - 1;
+    int bytesMax = empty ? 0 : tracker.appendBytes(state.limits.appendBytesMax());
     Composed shared = null;
     for (Composed candidate : composed) {
-      if (candidate.serves(previousIndex, empty)) {
+      if (candidate.serves(previousIndex, bytesMax)) {
         shared = candidate;
         break;
       }
     }
     if (shared == null) {
-      shared = compose(previousIndex, empty, round);
+      shared = compose(previousIndex, bytesMax, round);
     }
     shared.receivers().add(tracker.peer());
     sent(tracker, shared.message());
   }
 
-  private Composed compose(long previousIndex, boolean empty, long round) {
+  private Composed compose(long previousIndex, int bytesMax, long round) {
     RaftLog log = state.log();
     List<Entry> entries =
-        empty
-            ? List.of()
-            : log.slice(previousIndex + 1, log.lastIndex(), state.limits.appendBytesMax());
+        bytesMax == 0 ? List.of() : log.slice(previousIndex + 1, log.lastIndex(), bytesMax);
     EntryId previous = log.idAt(previousIndex);
     Composed fresh =
         new Composed(
             new AppendEntries(state.currentTerm(), previous, entries, state.commitIndex(), round),
+            bytesMax,
             new ArrayList<>(4));
     composed.add(fresh);
     state.outbox.send(fresh.receivers(), fresh.message());
@@ -127,7 +129,7 @@ final class Replicator {
       bytes += entry.payload().length;
     }
     long coveredLast = message.previous().index() + message.entries().size();
-    tracker.sentEntries(coveredLast, bytes);
+    tracker.sentEntries(coveredLast, bytes, state.now());
     if (coveredLast == state.log().lastIndex()) {
       tracker.sentAll(state.now());
     }

@@ -79,6 +79,11 @@ public abstract class ForwardingListener<R> implements NodeListener<R> {
   }
 
   @Override
+  public void catchingUp(CatchUp progress) {
+    next.catchingUp(progress);
+  }
+
+  @Override
   public void foreignCluster(PeerId from) {
     next.foreignCluster(from);
   }

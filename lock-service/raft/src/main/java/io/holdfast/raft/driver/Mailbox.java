@@ -32,6 +32,8 @@ final class Mailbox {
 
     record Disconnected(PeerId peer) implements Letter {}
 
+    record Progressed(PeerId peer) implements Letter {}
+
     record Task(Runnable task) implements Letter {}
 
     record StorageAnswer(Runnable answer) implements Letter {}
@@ -143,6 +145,10 @@ final class Mailbox {
 
   void disconnected(PeerId peer) {
     put(new Letter.Disconnected(peer));
+  }
+
+  void progressed(PeerId peer) {
+    put(new Letter.Progressed(peer));
   }
 
   void storageAnswered(Runnable answer) {

@@ -71,6 +71,9 @@ public interface NodeListener<R> {
    */
   default void leaderDisconnected(PeerId leader) {}
 
+  /** A follower takes long to catch up. Called after 2 s, then every 10 s, and at the end. */
+  default void catchingUp(CatchUp progress) {}
+
   /** A message was refused: the peer belongs to a cluster that was founded at another time. */
   default void foreignCluster(PeerId from) {}
 

@@ -9,6 +9,7 @@ record NodeParts<R>(
     Applier<R> applier,
     SnapshotTaker taker,
     SnapshotSender sender,
+    CatchUpReports catchUps,
     SnapshotReceiver receiver,
     SnapshotRestorer restorer,
     SilenceWatch silence,

@@ -88,14 +88,15 @@ public final class RaftNode<R> implements EventLoop {
     SnapshotPolicy policy = settings.snapshots();
     Requests<R> requests = new Requests<>(core);
     SnapshotTaker taker = new SnapshotTaker(core, storage, machine, policy);
+    SnapshotSender sender = new SnapshotSender(core, storage, transport, policy, settings.timing());
     joined =
         new NodeParts<>(
             core,
             requests,
             new Applier<>(core, machine, requests, taker, listener),
             taker,
-            new SnapshotSender(
-                core, storage, transport, policy, 2 * settings.timing().heartbeatNanos()),
+            sender,
+            new CatchUpReports(core, sender, listener),
             new SnapshotReceiver(core, storage),
             new SnapshotRestorer(core, storage, machine, policy.chunkBytes()),
             new SilenceWatch(core, transport, settings.timing(), startNanos),
@@ -141,6 +142,7 @@ public final class RaftNode<R> implements EventLoop {
       parts.announcements().tick(turnNanos);
       parts.silence().check(turnNanos);
       parts.sender().tick(turnNanos);
+      parts.catchUps().tick(turnNanos);
       parts.receiver().check();
       boolean more = emit(parts);
       if (parts.applier().applySlice(settings.limits().applySliceEntriesMax(), turnIsLong)) {
@@ -266,6 +268,9 @@ public final class RaftNode<R> implements EventLoop {
       answer.answer().run();
     } else if (letter instanceof Mailbox.Letter.Disconnected disconnected) {
       disconnected(parts, disconnected.peer());
+    } else if (letter instanceof Mailbox.Letter.Progressed progressed && quarantine == null) {
+      parts.silence().progressed(progressed.peer(), nowNanos);
+      parts.core().linkProgressed(progressed.peer());
     } else if (letter instanceof Mailbox.Letter.Task task) {
       task.task().run();
     }
@@ -337,10 +342,10 @@ public final class RaftNode<R> implements EventLoop {
       roleChanged(parts);
     }
     for (Ready.SnapshotNeed need : ready.snapshotsToSend()) {
-      parts.sender().begin(need, nowNanos);
+      parts.sender().begin(need);
     }
     for (Ready.ReceivedReply reply : ready.snapshotReplies()) {
-      parts.sender().onReply(reply, nowNanos);
+      parts.sender().onReply(reply);
     }
     for (Ready.ReceivedChunk chunk : ready.snapshotChunks()) {
       parts.receiver().onChunk(chunk);
@@ -572,6 +577,11 @@ public final class RaftNode<R> implements EventLoop {
     @Override
     public void received(Sender from, Message message) {
       mailbox.received(from, message);
+    }
+
+    @Override
+    public void progressed(PeerId peer) {
+      mailbox.progressed(peer);
     }
 
     @Override

@@ -49,6 +49,11 @@ final class SilenceWatch {
     }
   }
 
+  /** Part of a large message has arrived. */
+  void progressed(PeerId peer, long nowNanos) {
+    quietSince.replace(peer, nowNanos);
+  }
+
   void check(long nowNanos) {
     if (nowNanos - nextCheckNanos < 0) {
       return;

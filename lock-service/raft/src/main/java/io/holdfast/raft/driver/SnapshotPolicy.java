@@ -8,9 +8,10 @@ package io.holdfast.raft.driver;
  * @param retainedEntries entries before a snapshot that stay in the log, so that a peer slightly
  *     behind needs no snapshot; 0 or more. A snapshot that {@code bytesBetween} caused leaves none
  *     from before the last snapshot
- * @param chunkBytes bytes of one chunk on the wire and on the way to and from the disk; 1 KiB to 1
- *     MiB
- * @param windowChunks chunks under way to one peer; 1 or more
+ * @param chunkBytes bytes of the largest chunk on the wire and on the way to and from the disk; 1
+ *     KiB to 1 MiB
+ * @param windowChunks at most this many times {@code chunkBytes} are in flight to one peer; 1 or
+ *     more
  */
 public record SnapshotPolicy(
     long entriesBetween,
@@ -19,7 +20,7 @@ public record SnapshotPolicy(
     int chunkBytes,
     int windowChunks) {
   public static final SnapshotPolicy DEFAULT =
-      new SnapshotPolicy(200_000, 256L << 20, 20_000, 256 << 10, 4);
+      new SnapshotPolicy(200_000, 256L << 20, 20_000, 256 << 10, 32);
 
   private static final int CHUNK_BYTES_MIN = 1 << 10;
   private static final int CHUNK_BYTES_MAX = 1 << 20;

@@ -6,11 +6,13 @@ import io.holdfast.raft.SnapshotId;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.Ready;
 import io.holdfast.raft.core.Role;
+import io.holdfast.raft.core.Timing;
 import io.holdfast.raft.message.Message.InstallSnapshot;
 import io.holdfast.raft.message.Message.InstallSnapshotReply;
 import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.raft.spi.Transport;
 import io.holdfast.raft.tracker.PeerTracker;
+import io.holdfast.raft.tracker.SendWindow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -18,9 +20,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends snapshots to peers that are too far behind: a few chunks ahead of the acknowledgements, so
- * that heartbeats never wait behind them. It repeats lost chunks when nothing moves, and waits for
- * a silent peer.
+ * Sends snapshots to peers that are too far behind, paced by a {@link SendWindow}. Bytes are sent
+ * again only when a reply shows a gap: the receiver has seen a chunk and lacks bytes before its
+ * end. When nothing moves, an empty chunk asks for such a reply.
  */
 final class SnapshotSender {
   private static final byte[] NOTHING = {};
@@ -29,27 +31,41 @@ final class SnapshotSender {
   /** The pause before a transfer begins anew doubles so often, from one retry's time. */
   private static final int DOUBLINGS_MAX = 5;
 
-  private static final class Transfer {
+  /** One pass over a snapshot, from some offset until its end or the first gap. */
+  private final class Transfer {
     private final SnapshotDescriptor snapshot;
+    private final long firstOffset;
 
-    /** How often the receiver has lost this snapshot. */
+    /** A chunk's round is this plus its end offset. No two transfers share a round. */
+    private final long firstRound;
+
+    private final SendWindow window =
+        new SendWindow(
+            (long) policy.windowChunks() * policy.chunkBytes(), timing.electionTimeoutMinNanos());
+
+    /** How often the receiver has lost all that it had. */
     private int losses;
 
+    private boolean paused;
     private long acknowledged;
-
-    /**
-     * The offset in the latest reply. It is below {@link #acknowledged} if replies were reordered,
-     * or if the receiver lost its part and started again from a late first chunk.
-     */
-    private long reported;
-
     private long sent;
     private long readingOffset = NOT_READING;
-    private long lastMoveNanos;
 
-    private Transfer(SnapshotDescriptor snapshot, long nowNanos) {
+    /** When to ask the receiver, or to end the pause. */
+    private long retryAtNanos;
+
+    private Transfer(SnapshotDescriptor snapshot, long offset) {
       this.snapshot = snapshot;
-      this.lastMoveNanos = nowNanos;
+      this.firstOffset = offset;
+      this.acknowledged = offset;
+      this.sent = offset;
+      this.retryAtNanos = core.nowNanos() + retryNanos;
+      this.firstRound = nextRound;
+      nextRound += size() + 1;
+    }
+
+    private void postponeRetry() {
+      retryAtNanos = core.nowNanos() + Math.max(retryNanos, window.targetNanos());
     }
 
     private long size() {
@@ -61,24 +77,27 @@ final class SnapshotSender {
   private final LogStorage storage;
   private final Transport transport;
   private final SnapshotPolicy policy;
+  private final Timing timing;
   private final long retryNanos;
   private final SortedMap<PeerId, Transfer> transfers = new TreeMap<>();
+  private long nextRound = 1;
 
   SnapshotSender(
       RaftCore core,
       LogStorage storage,
       Transport transport,
       SnapshotPolicy policy,
-      long retryNanos) {
+      Timing timing) {
     this.core = core;
     this.storage = storage;
     this.transport = transport;
     this.policy = policy;
-    this.retryNanos = retryNanos;
+    this.timing = timing;
+    this.retryNanos = 2 * timing.heartbeatNanos();
   }
 
-  void begin(Ready.SnapshotNeed need, long nowNanos) {
-    Transfer transfer = new Transfer(need.snapshot(), nowNanos);
+  void begin(Ready.SnapshotNeed need) {
+    Transfer transfer = new Transfer(need.snapshot(), 0);
     transfers.put(need.peer(), transfer);
     if (transfer.size() == 0) {
       send(need.peer(), transfer, 0, NOTHING);
@@ -87,12 +106,12 @@ final class SnapshotSender {
   }
 
   private void readMore(Transfer transfer) {
-    long window = (long) policy.windowChunks() * policy.chunkBytes();
     if (transfer.readingOffset == NOT_READING
         && transfer.sent < transfer.size()
-        && transfer.sent - transfer.acknowledged < window) {
+        && !transfer.window.isFull()) {
       transfer.readingOffset = transfer.sent;
-      storage.readSnapshot(transfer.snapshot.id(), transfer.sent, policy.chunkBytes());
+      storage.readSnapshot(
+          transfer.snapshot.id(), transfer.sent, transfer.window.messageBytes(policy.chunkBytes()));
     }
   }
 
@@ -115,6 +134,7 @@ final class SnapshotSender {
           }
           if (transfer.sent == offset) {
             transfer.sent += bytes.length;
+            transfer.window.sent(transfer.sent, bytes.length, core.nowNanos());
             send(peer, transfer, offset, bytes);
           }
           readMore(transfer);
@@ -136,34 +156,68 @@ final class SnapshotSender {
     transport.send(
         core.sender(),
         List.of(peer),
-        new InstallSnapshot(core.currentTerm(), transfer.snapshot, offset, bytes, 0));
+        new InstallSnapshot(
+            core.currentTerm(),
+            transfer.snapshot,
+            offset,
+            bytes,
+            transfer.firstRound + offset + bytes.length));
   }
 
-  void onReply(Ready.ReceivedReply received, long nowNanos) {
+  void onReply(Ready.ReceivedReply received) {
     InstallSnapshotReply reply = received.message();
     Transfer transfer = transfers.get(received.from());
     if (transfer == null || !transfer.snapshot.id().equals(reply.snapshot())) {
       return;
     }
-    transfer.reported = reply.nextOffset();
     if (reply.installed()) {
       transfers.remove(received.from());
-    } else if (reply.nextOffset() > transfer.acknowledged) {
-      transfer.acknowledged = Math.min(reply.nextOffset(), transfer.size());
-      transfer.sent = Math.max(transfer.sent, transfer.acknowledged);
-      transfer.lastMoveNanos = nowNanos;
+      return;
+    }
+    // A reply without a round answers no chunk: the receiver could not store the snapshot.
+    boolean discarded = reply.round() == 0;
+    if (transfer.paused || (!discarded && reply.round() < transfer.firstRound)) {
+      return;
+    }
+    long held = Math.min(reply.nextOffset(), transfer.size());
+    if (discarded || held < reply.round() - transfer.firstRound || isOutdated(transfer)) {
+      rewind(received.from(), transfer, held);
+    } else if (held > transfer.acknowledged) {
+      transfer.acknowledged = held;
+      transfer.sent = Math.max(transfer.sent, held);
+      transfer.window.acknowledged(held, core.nowNanos());
+      transfer.postponeRetry();
       readMore(transfer);
-    } else if (reply.nextOffset() == 0 && transfer.acknowledged > 0) {
-      // The receiver lost what it had, by a restart, a wrong checksum or a full disk. That may
-      // last, so a retry sends from the start, and later each time.
-      long pauseNanos = retryNanos << Math.min(transfer.losses, DOUBLINGS_MAX);
-      Transfer again = new Transfer(transfer.snapshot, nowNanos + pauseNanos - retryNanos);
-      again.losses = transfer.losses + 1;
-      transfers.put(received.from(), again);
     }
   }
 
-  /** Sends again what was not acknowledged in time, to peers that are alive. */
+  /** Whether the entries after the snapshot are gone, so that another would have to follow. */
+  private boolean isOutdated(Transfer transfer) {
+    return transfer.snapshot.last().index() < core.firstEntryPosition().index();
+  }
+
+  /**
+   * Continues from a gap, or with the newest snapshot if the receiver holds nothing of use. What
+   * kept it from making progress, such as a full disk, may last, so then a pause comes first.
+   */
+  private void rewind(PeerId peer, Transfer failed, long held) {
+    boolean resumes = held > 0 && !isOutdated(failed);
+    Transfer next =
+        resumes
+            ? new Transfer(failed.snapshot, held)
+            : new Transfer(core.snapshot().orElse(failed.snapshot), 0);
+    transfers.put(peer, next);
+    next.losses = failed.losses;
+    if (held == 0 && failed.acknowledged > 0) {
+      next.retryAtNanos = core.nowNanos() + (retryNanos << Math.min(next.losses++, DOUBLINGS_MAX));
+    }
+    next.paused = held <= failed.firstOffset;
+    if (!next.paused) {
+      readMore(next);
+    }
+  }
+
+  /** Ends pauses, and asks peers that are alive about what they did not acknowledge in time. */
   void tick(long nowNanos) {
     if (transfers.isEmpty()) {
       return;
@@ -175,23 +229,27 @@ final class SnapshotSender {
       }
       if (tracker.state() != PeerTracker.State.SNAPSHOT) {
         transfers.remove(tracker.peer()); // it caught up in another way
-      } else if (nowNanos - transfer.lastMoveNanos >= retryNanos
+      } else if (nowNanos - transfer.retryAtNanos >= 0
           && nowNanos - tracker.lastHeardNanos() < retryNanos) {
-        retry(tracker.peer(), transfer, nowNanos);
+        retry(tracker.peer(), transfer);
       }
     }
   }
 
-  private void retry(PeerId peer, Transfer transfer, long nowNanos) {
-    transfer.lastMoveNanos = nowNanos;
-    transfer.acknowledged = Math.min(transfer.acknowledged, transfer.reported);
-    if (transfer.acknowledged == transfer.size()) {
-      // Everything is there: ask whether it is installed.
-      send(peer, transfer, transfer.size(), NOTHING);
-    } else if (transfer.readingOffset == NOT_READING) {
-      transfer.sent = transfer.acknowledged;
+  private void retry(PeerId peer, Transfer transfer) {
+    transfer.postponeRetry();
+    if (transfer.paused) {
+      transfer.paused = false;
       readMore(transfer);
+    } else {
+      send(peer, transfer, transfer.sent, NOTHING);
     }
+  }
+
+  /** The bytes of a snapshot that the peer has yet to acknowledge; 0 if it is sent none. */
+  long bytesLeft(PeerId peer) {
+    Transfer transfer = transfers.get(peer);
+    return transfer == null ? 0 : transfer.size() - transfer.acknowledged;
   }
 
   /** This peer no longer leads. */

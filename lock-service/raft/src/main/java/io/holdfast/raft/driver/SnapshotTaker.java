@@ -23,6 +23,9 @@ final class SnapshotTaker {
   /** In so many parts of the time between two snapshots the members take theirs. */
   private static final int SHIFTS = 8;
 
+  /** A log may grow by this much during a transfer, even if the policy allows less. */
+  private static final long SMALL_LOG_BYTES = 16L << 20;
+
   private final RaftCore core;
   private final LogStorage storage;
   private final StateMachine<?> machine;
@@ -65,9 +68,7 @@ final class SnapshotTaker {
     if (draft == null
         && !isReplaced()
         && knowsItsConfiguration()
-        && (entriesSince >= policy.entriesBetween()
-            || bytesSince >= policy.bytesBetween()
-            || isCompactionDue())) {
+        && (isCompactionDue() || (isDue() && !mayWait()))) {
       begin();
     }
     LogStorage.SnapshotWriter current = writer;
@@ -83,6 +84,20 @@ final class SnapshotTaker {
         current.write(chunk);
       }
     }
+  }
+
+  private boolean isDue() {
+    return entriesSince >= policy.entriesBetween() || bytesSince >= policy.bytesBetween();
+  }
+
+  /**
+   * A snapshot waits for followers that are catching up, because it would discard what they are
+   * being sent. But the log must stay small enough for a restart, which reads it into memory.
+   */
+  private boolean mayWait() {
+    long transferBytes = core.snapshot().map(last -> last.id().sizeBytes()).orElse(0L);
+    return core.catchUpIndex().isPresent()
+        && bytesSince < Math.max(policy.bytesBetween(), Math.min(transferBytes, SMALL_LOG_BYTES));
   }
 
   void compactUpTo(long index) {

@@ -162,6 +162,7 @@ public sealed interface Message {
    * One chunk of a snapshot (§7).
    *
    * @param offset where {@code chunk} starts, in bytes
+   * @param round comes back with the reply, and identifies the chunk; it is no quorum round
    */
   record InstallSnapshot(
       long term, SnapshotDescriptor snapshot, long offset, byte[] chunk, long round)

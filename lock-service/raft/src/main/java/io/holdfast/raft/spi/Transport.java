@@ -23,8 +23,8 @@ public interface Transport extends AutoCloseable {
     void disconnected(PeerId peer);
 
     /**
-     * Another part of an unfinished message from or to {@code peer} was delivered, so the link is
-     * slow and not silent. Called about once per heartbeat at most. This is only a hint, too.
+     * Another part of an unfinished message from {@code peer} has arrived, so the link is slow and
+     * not silent. Called about every 20 ms at most. This is only a hint, too.
      */
     default void progressed(PeerId peer) {}
   }

@@ -8,9 +8,10 @@ import io.holdfast.raft.PeerId;
  *
  * <ul>
  *   <li><b>Probe</b>: where the logs agree is not known. One append at a time, at most one per
- *       heartbeat interval unless it is answered.
+ *       heartbeat interval unless it is answered. A repeated probe carries no entries.
  *   <li><b>Replicate</b>: appends are pipelined, {@code nextIndex} moves on when they are sent, a
- *       window bounds what is unanswered.
+ *       window bounds what is unanswered. A backlog is paced by a {@link SendWindow}; once it is
+ *       sent, new entries leave at once.
  *   <li><b>Snapshot</b>: the peer needs entries that were compacted; no appends until the transfer
  *       ends.
  * </ul>
@@ -25,13 +26,30 @@ public final class PeerTracker {
     SNAPSHOT
   }
 
+  /**
+   * What bounds the flow to a peer.
+   *
+   * @param electionTimeoutNanos the shortest one
+   */
+  public record Limits(int inflightMessagesMax, long inflightBytesMax, long electionTimeoutNanos) {}
+
+  /** A catch-up survives a silence of this many election timeouts, as for a reconnect. */
+  private static final int CATCH_UP_SILENT_TIMEOUTS_MAX = 10;
+
+  private static final long ELECTION_TIMEOUT_NANOS_DEFAULT = 300_000_000;
+
   private final PeerId peer;
   private final long store;
-  private final Inflights inflights;
+  private final Limits limits;
+  private final SendWindow inflights;
   private State state = State.PROBE;
   private long nextIndex;
   private long matchIndex;
   private boolean probePaused;
+  private boolean probeSent;
+  private boolean paced = true;
+  private boolean answered;
+  private boolean needsNewerSnapshot;
   private long lastHeardNanos;
   private boolean disconnected;
   private int featureLevel;
@@ -51,6 +69,17 @@ public final class PeerTracker {
    * @param nowNanos counts as the last time the peer was heard, so that a new leader gives everyone
    *     a full timeout
    */
+  public PeerTracker(PeerId peer, long store, long nextIndex, long nowNanos, Limits limits) {
+    this.peer = peer;
+    this.store = store;
+    this.nextIndex = nextIndex;
+    this.lastHeardNanos = nowNanos;
+    this.askedNanos = nowNanos;
+    this.limits = limits;
+    this.inflights = new SendWindow(limits.inflightBytesMax(), limits.electionTimeoutNanos());
+  }
+
+  /** The same for the default election timeout. */
   public PeerTracker(
       PeerId peer,
       long store,
@@ -58,12 +87,12 @@ public final class PeerTracker {
       long nowNanos,
       int inflightMessagesMax,
       long inflightBytesMax) {
-    this.peer = peer;
-    this.store = store;
-    this.nextIndex = nextIndex;
-    this.lastHeardNanos = nowNanos;
-    this.askedNanos = nowNanos;
-    this.inflights = new Inflights(inflightMessagesMax, inflightBytesMax);
+    this(
+        peer,
+        store,
+        nextIndex,
+        nowNanos,
+        new Limits(inflightMessagesMax, inflightBytesMax, ELECTION_TIMEOUT_NANOS_DEFAULT));
   }
 
   public PeerId peer() {
@@ -104,19 +133,57 @@ public final class PeerTracker {
     return fetchTicket == 0
         && switch (state) {
           case PROBE -> !probePaused;
-          case REPLICATE -> !inflights.isFull();
+          case REPLICATE -> !isWindowFull();
           case SNAPSHOT -> false;
         };
   }
 
+  private boolean isWindowFull() {
+    return inflights.count() >= limits.inflightMessagesMax()
+        || inflights.bytes() >= limits.inflightBytesMax()
+        || (paced && inflights.isFull());
+  }
+
+  /** The bytes that the next append may carry; 0 for a probe whose entries may be in flight. */
+  public int appendBytes(int max) {
+    if (probeSent) {
+      return 0;
+    }
+    return paced ? inflights.messageBytes(max) : max;
+  }
+
+  /** Whether the peer responds, and has yet to be sent a snapshot or a backlog of entries. */
+  public boolean isCatchingUp(long nowNanos) {
+    return paced
+        && answered
+        && nowNanos - lastHeardNanos < CATCH_UP_SILENT_TIMEOUTS_MAX * limits.electionTimeoutNanos();
+  }
+
+  /** Whether the leader's snapshot could not be read or stored, so that it is not worth keeping. */
+  public boolean needsNewerSnapshot() {
+    return needsNewerSnapshot;
+  }
+
+  public void needsNewerSnapshot(boolean needs) {
+    needsNewerSnapshot = needs;
+  }
+
+  /** No entry is left to send. */
+  public void backlogSent() {
+    paced = false;
+  }
+
   /** An append with these entries leaves, which is {@code lastIndex - nextIndex + 1} entries. */
-  public void sentEntries(long lastIndex, long payloadBytes) {
+  public void sentEntries(long lastIndex, long payloadBytes, long nowNanos) {
     emptyAppendDue = false;
     switch (state) {
-      case PROBE -> probePaused = true;
+      case PROBE -> {
+        probePaused = true;
+        probeSent = true;
+      }
       case REPLICATE -> {
         if (lastIndex >= nextIndex) {
-          inflights.add(lastIndex, payloadBytes);
+          inflights.sent(lastIndex, payloadBytes, nowNanos);
           nextIndex = lastIndex + 1;
         }
       }
@@ -124,17 +191,29 @@ public final class PeerTracker {
     }
   }
 
+  /** The same for an append that leaves as the peer is heard. */
+  public void sentEntries(long lastIndex, long payloadBytes) {
+    sentEntries(lastIndex, payloadBytes, lastHeardNanos);
+  }
+
   /**
    * The peer holds the leader's log up to {@code index}.
    *
+   * @param previousIndex of the append that is answered. The answer to one from before a probe does
+   *     not end the probing, or the probe's entries would be sent twice
    * @param logHeadIndex the position before the leader's first entry: a peer that reached it no
    *     longer needs a snapshot
    * @return whether anything new was learnt
    */
-  public boolean matched(long index, long logHeadIndex) {
+  public boolean matched(long previousIndex, long index, long logHeadIndex) {
+    boolean answersProbe = previousIndex == nextIndex - 1 || index >= nextIndex;
     boolean advanced = raiseMatch(index);
     switch (state) {
-      case PROBE -> becomeReplicate();
+      case PROBE -> {
+        if (answersProbe) {
+          becomeReplicate();
+        }
+      }
       case REPLICATE -> {}
       case SNAPSHOT -> {
         if (matchIndex >= logHeadIndex) {
@@ -143,6 +222,11 @@ public final class PeerTracker {
       }
     }
     return advanced;
+  }
+
+  /** The same for the answer to the latest append. */
+  public boolean matched(long index, long logHeadIndex) {
+    return matched(nextIndex - 1, index, logHeadIndex);
   }
 
   /**
@@ -210,7 +294,12 @@ public final class PeerTracker {
     boolean rises = index > matchIndex;
     if (rises) {
       matchIndex = index;
-      inflights.freeUpTo(index);
+      needsNewerSnapshot = false;
+      if (!paced && inflights.overdueNanos(lastHeardNanos) > limits.electionTimeoutNanos()) {
+        paced = true; // The link does not keep up with the new entries.
+        inflights.restart();
+      }
+      inflights.acknowledged(index, lastHeardNanos);
     }
     skipTo(matchIndex + 1);
     return rises;
@@ -225,6 +314,8 @@ public final class PeerTracker {
   }
 
   private void resetFlow() {
+    paced = true;
+    probeSent = false;
     probePaused = false;
     emptyAppendDue = false;
     fetchTicket = 0;
@@ -233,6 +324,7 @@ public final class PeerTracker {
 
   public void heard(long nowNanos) {
     lastHeardNanos = nowNanos;
+    answered = true;
     disconnected = false;
   }
 
@@ -277,7 +369,8 @@ public final class PeerTracker {
       case PROBE -> probePaused = false;
       case REPLICATE -> {
         boolean windowLost = matchIndex == matchAtLastHeartbeat && matchIndex + 1 < nextIndex;
-        emptyAppendDue = windowLost || !confirmsRound;
+        boolean mayBeQueued = paced && inflights.overdueNanos(lastHeardNanos) < 0;
+        emptyAppendDue = (windowLost && !mayBeQueued) || !confirmsRound;
         matchAtLastHeartbeat = matchIndex;
       }
       case SNAPSHOT -> {}

@@ -49,7 +49,7 @@ class SnapshotSenderTest {
           new IdleStorage(empty),
           new Recording(),
           new SnapshotPolicy(1, 1 << 20, 0, 1 << 10, 1),
-          1);
+          Timing.DEFAULT);
 
   private void lead() {
     for (long now = 0; core.role() != Role.LEADER; now += 10_000_000) {
@@ -65,11 +65,11 @@ class SnapshotSenderTest {
   @Test
   void aLeaderThatStepsDownSendsNothingUnderTheNextTerm() {
     lead();
-    sender.begin(new Ready.SnapshotNeed(OTHER, SNAPSHOT), 0);
+    sender.begin(new Ready.SnapshotNeed(OTHER, SNAPSHOT));
     core.step(Sender.of(OTHER), new Heartbeat(core.currentTerm() + 1, 0, 1));
 
     sender.read(SNAPSHOT.id(), 0, new byte[3]);
-    sender.begin(new Ready.SnapshotNeed(OTHER, SNAPSHOT), 0);
+    sender.begin(new Ready.SnapshotNeed(OTHER, SNAPSHOT));
     sender.read(SNAPSHOT.id(), 0, new byte[3]);
 
     assertThat(sent).isEmpty();
@@ -78,7 +78,7 @@ class SnapshotSenderTest {
   @Test
   void aLeaderSendsWhatStorageReads() {
     lead();
-    sender.begin(new Ready.SnapshotNeed(OTHER, SNAPSHOT), 0);
+    sender.begin(new Ready.SnapshotNeed(OTHER, SNAPSHOT));
     sender.read(SNAPSHOT.id(), 0, new byte[3]);
     assertThat(sent).hasSize(1);
   }

@@ -6,6 +6,7 @@ import io.holdfast.raft.EntryId;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.ListedAddresses;
 import io.holdfast.raft.core.Role;
+import io.holdfast.raft.driver.CatchUp;
 import io.holdfast.raft.driver.ForwardingListener;
 import io.holdfast.raft.driver.NodeListener;
 import java.util.Optional;
@@ -188,6 +189,23 @@ final class LoggedEvents extends ForwardingListener<CommandResult> {
             + " vote again once the leader has brought it up to date. Next step: never"
             + " restore a single peer's disk; start it with an empty data directory",
         attested);
+  }
+
+  @Override
+  public void catchingUp(CatchUp progress) {
+    super.catchingUp(progress);
+    long seconds = progress.elapsedNanos() / 1_000_000_000;
+    if (progress.done()) {
+      LOG.info("{} has caught up after {} s", progress.peer(), seconds);
+    } else {
+      LOG.info(
+          "{} has been catching up for {} s: {} left",
+          progress.peer(),
+          seconds,
+          progress.snapshotBytesLeft() > 0
+              ? progress.snapshotBytesLeft() + " bytes of a snapshot"
+              : progress.entriesLeft() + " entries");
+    }
   }
 
   @Override
