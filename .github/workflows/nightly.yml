@@ -120,6 +120,7 @@ jobs:
           - nightly-lint
           - nightly-one-peer
           - nightly-jobs
+          - nightly-link-seeds
           - nightly-hosts
           - nightly-jdk-21
           - nightly-jdk-25

@@ -103,7 +103,7 @@ public final class SimulateCommand
       names = "--attacks",
       paramLabel = "A,B",
       description =
-          "Run each seed with these attacks: simulation, applications, failover, jobs (default:"
+          "Run each seed with these attacks: simulation, applications, failover, jobs, links (default:"
               + " simulation; with --bug or --bugs, all).")
   private @Nullable String attacks;
 

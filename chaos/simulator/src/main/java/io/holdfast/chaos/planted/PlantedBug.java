@@ -51,6 +51,8 @@ public record PlantedBug(
     FAILOVER,
     /** Scheduled jobs in the simulator: the bug costs a run, hides a bad one or adds load. */
     JOBS,
+    /** A slow link in the simulator: the bug wastes it, or keeps a follower behind. */
+    LINKS,
     /** Real processes: the bug is in code that a simulation replaces. */
     PROCESSES,
     /** None: the design of the code leaves no room for this bug, and the note says why. */
@@ -58,7 +60,7 @@ public record PlantedBug(
 
     /** Whether seeds of the simulation find it. */
     boolean isSimulated() {
-      return this == SIMULATION || this == APPLICATIONS || this == FAILOVER || this == JOBS;
+      return this != PROCESSES && this != NONE;
     }
   }
 
@@ -148,7 +150,9 @@ public record PlantedBug(
               edits);
     } catch (IllegalArgumentException unknown) {
       throw new PlantedBugException(
-          "bug " + name + ": attack is simulation, applications, failover, jobs, processes or none",
+          "bug "
+              + name
+              + ": attack is simulation, applications, failover, jobs, links, processes or none",
           unknown);
     }
     if (!fields.isEmpty()) {

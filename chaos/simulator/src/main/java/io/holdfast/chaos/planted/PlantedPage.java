@@ -68,6 +68,17 @@ public final class PlantedPage {
       """
           + COLUMNS;
 
+  private static final String LINKS =
+      """
+
+      ## Found by slow links in the simulator
+
+      These bugs waste a slow link, or keep a follower from catching up.
+      `./holdfast simulate --attacks links` runs the same attack on the unmodified code.
+
+      """
+          + COLUMNS;
+
   private static final String REAL =
       """
       ## Found by chaos runs on real peers
@@ -115,6 +126,9 @@ public final class PlantedPage {
         .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
     page.append(JOBS);
     of(bugs, PlantedBug.Attack.JOBS)
+        .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
+    page.append(LINKS);
+    of(bugs, PlantedBug.Attack.LINKS)
         .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
     page.append("\n").append(REAL);
     bugs.stream()

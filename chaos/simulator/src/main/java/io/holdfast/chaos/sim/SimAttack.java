@@ -6,6 +6,7 @@ import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Fleet;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.chaos.sim.plan.SimOptions;
+import io.holdfast.chaos.sim.plan.SlowLink;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext;
@@ -28,7 +29,9 @@ public enum SimAttack {
   /** One peer fails under default settings, and no client may lose a lease or a try. */
   FAILOVER,
   /** Many hosts start jobs by a real calendar. Each job that is due is run, or reported. */
-  JOBS;
+  JOBS,
+  /** A follower catches up over a slow or distant link, which it must use fully and once. */
+  LINKS;
 
   private static final int APPLICATION_PEERS = 3;
   private static final long APPLICATION_FAULT_MILLIS = 15_000;
@@ -48,6 +51,7 @@ public enum SimAttack {
       case SIMULATION, APPLICATIONS -> Optional.empty();
       case FAILOVER -> Failover.objection(options);
       case JOBS -> Fleet.objection(options);
+      case LINKS -> SlowLink.objection(options);
     };
   }
 
@@ -58,6 +62,7 @@ public enum SimAttack {
       case APPLICATIONS -> applications(seed, options);
       case FAILOVER -> FailoverRun.run(seed, options);
       case JOBS -> JobsRun.run(seed, options);
+      case LINKS -> LinksRun.run(seed, options);
     };
   }
 

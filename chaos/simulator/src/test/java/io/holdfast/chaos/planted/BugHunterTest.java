@@ -61,7 +61,11 @@ class BugHunterTest {
     "J20, job-run",
     "J21, job-run",
     "J22, period",
-    "J23, period"
+    "J23, period",
+    "W01, slow-link",
+    "W02, slow-link",
+    "W03, slow-link",
+    "W04, slow-link"
   })
   @Tag("nightly")
   void aBugThatOnlyKeepsWorkFromBeingDoneIsFound(String name, String check) {

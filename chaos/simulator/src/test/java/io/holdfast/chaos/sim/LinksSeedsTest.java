@@ -1,0 +1,45 @@
+package io.holdfast.chaos.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.chaos.sim.plan.SimOptions;
+import io.holdfast.raft.sim.Coverage;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class LinksSeedsTest {
+  @Test
+  void aSeedRepeatsItsRun() {
+    assertThat(SimAttack.LINKS.run(1, SimOptions.DRAWN).hash())
+        .isEqualTo(SimAttack.LINKS.run(1, SimOptions.DRAWN.withTracing(true)).hash());
+  }
+
+  @Test
+  void theFirstSeedsFindNothing() {
+    assertCleanUpTo(10);
+  }
+
+  @Test
+  @Tag("nightly")
+  void noSeedFindsAnything() {
+    assertCleanUpTo(1_000);
+  }
+
+  private static void assertCleanUpTo(long lastSeed) {
+    Coverage coverage = new Coverage();
+    for (long seed = 1; seed <= lastSeed; seed++) {
+      SimOutcome outcome = SimAttack.LINKS.run(seed, SimOptions.DRAWN);
+      assertThat(outcome.violation())
+          .as("%s --attacks links", SimFailure.replay(seed, outcome.options()))
+          .isNull();
+      coverage.add(outcome.coverage());
+    }
+    assertThat(coverage.marks())
+        .containsKeys(
+            "slow link: snapshot",
+            "slow link: log",
+            "slow link: interrupted",
+            "slow link: needed for the quorum");
+  }
+}
