@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Show each member's role, replication lag, readiness, links, build and feature level. One address is"
+      "Show each member's role, replication lag, readiness, build and feature level. One address is"
           + " enough; the other members are discovered from it."
     },
     footer = {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 public final class LinkBench implements Callable<Integer> {
   private static final double RATIO_MAX = 1.3;
 
-  /** For a member to notice a cut, or to finish a snapshot. */
+  /** For a member to notice a cut or to finish a snapshot, and for copies in flight to arrive. */
   private static final long SETTLE_MILLIS = 2_000;
 
   private final Path checkout = Path.of(System.getProperty("holdfast.checkout", "."));
@@ -96,7 +96,8 @@ public final class LinkBench implements Callable<Integer> {
 
   private void measure(Link link, int kilobits, int delayMillis)
       throws IOException, InterruptedException {
-    int electionMillis = delayMillis <= 100 ? 300 : 6 * delayMillis; // As operations.md advises.
+    int electionMillis =
+        delayMillis > 100 ? 6 * delayMillis : etcd ? 1_000 : 300; // As operations.md advises.
     // Four seconds of the link, and 16 MB at most.
     int entries =
         (int) Math.max(1, Math.min(500L * kilobits, 16_000_000) / LinkedCluster.ENTRY_BYTES);
@@ -138,6 +139,7 @@ public final class LinkBench implements Callable<Integer> {
       ended = cluster.appliedIndex(LinkedCluster.FAR) >= goal;
       seconds = (System.nanoTime() - begun) / 1e9;
     }
+    Thread.sleep(SETTLE_MILLIS);
     long bytes = link.deliveredBytes() - before;
     if (ended && cluster.hasReceivedSnapshot() != bySnapshot) {
       throw new IllegalStateException(

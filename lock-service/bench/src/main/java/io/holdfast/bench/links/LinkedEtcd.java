@@ -32,7 +32,7 @@ final class LinkedEtcd extends LinkedCluster {
         "--initial-advertise-peer-urls=http://" + peerAddress(member),
         "--initial-cluster=" + members,
         "--pre-vote",
-        "--election-timeout=" + Math.max(1_000, electionMillis),
+        "--election-timeout=" + electionMillis,
         "--snapshot-count=" + SNAPSHOT_ENTRIES);
   }
 

@@ -63,8 +63,7 @@ final class SilenceWatch {
     quietSince.keySet().retainAll(expected);
     for (PeerId peer : expected) {
       long quietNanos = nowNanos - quietSince.computeIfAbsent(peer, unused -> nowNanos);
-      if (quietNanos >= silenceNanos) {
-        transport.dropIfSilent(peer);
+      if (quietNanos >= silenceNanos && transport.dropIfSilent(peer)) {
         quietSince.put(peer, nowNanos);
       }
       if (quietNanos >= HEARTBEATS_UNTIL_INTRODUCTION * checkNanos) {

@@ -51,9 +51,13 @@ public interface Transport extends AutoCloseable {
   /** Closes the connection to a silent peer without writing to it; the next send reconnects. */
   void drop(PeerId peer);
 
-  /** As {@link #drop}, unless the transport has its own evidence that the connection works. */
-  default void dropIfSilent(PeerId peer) {
+  /**
+   * As {@link #drop}, unless the transport has its own evidence that the connection works. Returns
+   * whether it dropped.
+   */
+  default boolean dropIfSilent(PeerId peer) {
     drop(peer);
+    return true;
   }
 
   /** For display; no decision depends on it. */

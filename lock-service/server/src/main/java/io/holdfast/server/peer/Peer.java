@@ -94,7 +94,8 @@ public final class Peer implements PeerPort, AutoCloseable {
     this.readiness =
         new Readiness(
             (client, question) -> service.submit(client, "", List.of(question)),
-            () -> node.core().appliedIndex());
+            () -> node.core().appliedIndex(),
+            TimeUnit.MILLISECONDS.toNanos(settings.service().times().answerMillis()));
     this.rollout = new RolloutGate(settings.node().self(), transport::reach);
     this.departure = new Departure(node, service, settings.stopMillisMax());
     this.runner =

@@ -26,9 +26,6 @@ final class Readiness implements ClientChannel {
   private static final long ASK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long ASK_UNTIL_READY_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** A busy cluster may answer late, and still serve. */
-  private static final long SILENT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
-
   private static final long LONG_START_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final String NEVER_ANSWERED = "no read has completed yet";
@@ -36,6 +33,7 @@ final class Readiness implements ClientChannel {
 
   private final BiPredicate<ClientChannel, RequestMessage> peer;
   private final LongSupplier appliedIndex;
+  private final long silentNanosMax;
   private PeerState known = new PeerState(true, false, "starting");
   private boolean toldReady;
 
@@ -61,8 +59,13 @@ final class Readiness implements ClientChannel {
   /**
    * @param peer takes a client's request; false if it has too much to do
    * @param appliedIndex up to where the log is applied here
+   * @param silentNanosMax how late a busy or distant cluster may answer, and still count as serving
    */
-  Readiness(BiPredicate<ClientChannel, RequestMessage> peer, LongSupplier appliedIndex) {
+  Readiness(
+      BiPredicate<ClientChannel, RequestMessage> peer,
+      LongSupplier appliedIndex,
+      long silentNanosMax) {
+    this.silentNanosMax = silentNanosMax;
     this.peer = peer;
     this.appliedIndex = appliedIndex;
   }
@@ -121,7 +124,7 @@ final class Readiness implements ClientChannel {
       return ofStart;
     }
     long silentNanos = nowNanos - answeredNanos;
-    return silentNanos < SILENT_NANOS_MAX
+    return silentNanos < silentNanosMax
         ? null
         : "no read has completed for " + TimeUnit.NANOSECONDS.toSeconds(silentNanos) + " s";
   }

@@ -58,29 +58,37 @@ final class ConnectionEvents {
     if (source instanceof DialedAddress dialed) {
       watch.response(dialed, Arrays.copyOfRange(bytes, offset, offset + length));
     } else if (length == 0) {
-      greet(source);
+      greet(source, true);
     } else if (!inbox.packet(source, bytes, offset, length)) {
       reject(source);
     }
   }
 
-  /** Follows the packets of one connection, and tells Raft while one is slow to arrive. */
+  /**
+   * Follows the packets of one connection, and tells Raft while one is slow to arrive. The sender
+   * is greeted meanwhile, because its pings wait behind that packet.
+   */
   SlowPacket slowPacketFrom(Address source) {
-    return new SlowPacket(() -> inbox.receiving(source));
+    return new SlowPacket(
+        () -> {
+          inbox.receiving(source);
+          greet(source, false);
+        });
   }
 
-  private void greet(Address source) {
+  private void greet(Address source, boolean pinged) {
     Accepted asker = accepted.get(source);
     if (asker == null) {
       return;
     }
-    asker.pings++;
+    asker.pings += pinged ? 1 : 0;
     long now = System.nanoTime();
-    if (now - asker.greetNotBeforeNanos < 0) {
+    // A release that does not ping cannot read a greeting.
+    if (asker.pings == 0 || now - asker.greetNotBeforeNanos < 0) {
       return;
     }
     asker.greetNotBeforeNanos = now + GREETING_PAUSE_NANOS;
-    byte[] greeting = watch.greeting(asker.pings);
+    byte[] greeting = watch.greeting(pinged ? asker.pings : 0);
     try {
       asker.connection.send(greeting, 0, greeting.length);
     } catch (Exception e) {

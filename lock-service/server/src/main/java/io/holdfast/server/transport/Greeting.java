@@ -32,7 +32,7 @@ import java.util.Optional;
  * must not be disclosed to every program that connects.
  *
  * @param founding the identity of the peer's cluster; 0 while it is unknown
- * @param ping which ping of the connection this answers, from 1; 0 if unknown
+ * @param ping which ping of the connection this answers, from 1; 0 if none or unknown
  */
 record Greeting(PeerId peer, long epoch, long founding, List<Contact> contacts, long ping) {
   private static final int DIGEST_BYTES = 8;

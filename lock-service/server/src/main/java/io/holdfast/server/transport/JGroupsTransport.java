@@ -276,7 +276,9 @@ public final class JGroupsTransport implements Transport {
 
   @Override
   public long handshakeNanosMax() {
-    return settings.tls().isPresent() ? timing.handshakeNanos() : 0;
+    return settings.tls().isPresent()
+        ? timing.handshakeNanos()
+        : timing.connectBeyondElectionNanos();
   }
 
   @Override
@@ -288,11 +290,13 @@ public final class JGroupsTransport implements Transport {
   }
 
   @Override
-  public void dropIfSilent(PeerId peer) {
+  public boolean dropIfSilent(PeerId peer) {
     PeerLink link = links.get(peer);
-    if (link != null && !link.mayDeliver()) {
-      drop(peer);
+    if (link != null && link.mayDeliver()) {
+      return false;
     }
+    drop(peer);
+    return true;
   }
 
   @Override

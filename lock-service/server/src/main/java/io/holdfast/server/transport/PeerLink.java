@@ -42,7 +42,7 @@ final class PeerLink {
   /** An empty packet asks for a {@link Greeting}. */
   private static final byte[] PING = {};
 
-  private static final String NO_RESPONSE = "connected, but the peer does not respond";
+  private static final String NO_RESPONSE = "connected, but no member of this cluster responds";
 
   private static final int DEFAULT_PORT = 7_800;
 
@@ -252,7 +252,8 @@ final class PeerLink {
         failed.abort();
       }
       if (failed != null || e instanceof UnknownHostException) {
-        failures.failed(causeOf(e), System.nanoTime());
+        String where = failed == null ? "" : " (" + failed.peerAddress() + ")";
+        failures.failed(causeOf(e) + where, System.nanoTime());
       }
       keepInterrupt(e);
     }
@@ -269,7 +270,7 @@ final class PeerLink {
     if (e instanceof SocketTimeoutException) {
       return "connect timed out after "
           + timing.connectMillis()
-          + " ms; the host is down or cut off, or its round trip exceeds raft.election-timeout-max-millis";
+          + " ms; the host is down or cut off, or too distant for raft.election-timeout-min-millis";
     }
     return e.getClass().getSimpleName() + (e.getMessage() == null ? "" : ": " + e.getMessage());
   }
@@ -287,7 +288,13 @@ final class PeerLink {
     long connectGeneration = generation.get();
     InetAddress host = hosts.next(outbound.end(), now);
     DialedAddress dialed = new DialedAddress(this, host, address.getPort());
-    PeerConnection fresh = connector.create(dialed);
+    PeerConnection fresh;
+    try {
+      fresh = connector.create(dialed);
+    } catch (IOException noSocket) {
+      failures.failed(causeOf(noSocket), now);
+      throw noSocket;
+    }
     outbound.dialing(dialed);
     // Published before it is open, so that a drop can end a connect that hangs.
     openedAtNanos = now;

@@ -62,13 +62,13 @@ final class TurnTakingSocket extends Socket {
 
       @Override
       public void write(byte[] bytes, int offset, int length) throws IOException {
-        turn.lock();
-        try {
-          for (int at = 0; at < length; at += ConnectionEvents.PART_BYTES) {
+        for (int at = 0; at < length; at += ConnectionEvents.PART_BYTES) {
+          turn.lock();
+          try {
             out.write(bytes, offset + at, Math.min(ConnectionEvents.PART_BYTES, length - at));
+          } finally {
+            turn.unlock();
           }
-        } finally {
-          turn.unlock();
         }
       }
     };

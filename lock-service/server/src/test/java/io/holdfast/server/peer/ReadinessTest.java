@@ -24,7 +24,8 @@ class ReadinessTest {
             asked = question.id();
             return true;
           },
-          () -> applied);
+          () -> applied,
+          5_000_000_000L);
 
   private PeerState after(long millis, PeerState known) {
     nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
