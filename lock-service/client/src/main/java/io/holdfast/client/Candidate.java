@@ -1,13 +1,13 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Limits;
+import io.holdfast.client.internal.Acquisition;
 import io.holdfast.client.internal.Acquisition.Wish;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientLog;
 import io.holdfast.client.internal.Completion;
 import io.holdfast.client.internal.HoldTerms;
 import io.holdfast.client.internal.LeaseCore;
-import io.holdfast.client.internal.PendingAcquire;
 import io.holdfast.client.internal.SessionCore;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class Candidate implements AutoCloseable {
   /** The other fields belong to the core. */
   private final CampaignPauses pauses;
 
-  private @Nullable PendingAcquire campaign;
+  private @Nullable Acquisition campaign;
   private boolean pausing;
 
   Candidate(DistributedLock.Context context, String name, Function<LeaseCore, Term> terms) {

@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Skip;
+import io.holdfast.client.internal.Acquisition;
 import io.holdfast.client.internal.Acquisition.Wish;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientCore;
@@ -8,7 +9,6 @@ import io.holdfast.client.internal.Completion;
 import io.holdfast.client.internal.Holding;
 import io.holdfast.client.internal.LocalLease;
 import io.holdfast.client.internal.LockCache;
-import io.holdfast.client.internal.PendingAcquire;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +30,7 @@ final class Competition<L> {
   private final Function<List<Lease>, L> join;
   private final Consumer<L> giveBack;
   private final boolean standsBy;
-  private volatile @Nullable PendingAcquire acquisition;
+  private volatile @Nullable Acquisition acquisition;
 
   Competition(
       DistributedLock.Context context,
@@ -65,7 +65,7 @@ final class Competition<L> {
 
   /** Why the period was not granted, once the result is empty; null if the service has not said. */
   @Nullable Skip skip() {
-    PendingAcquire known = acquisition;
+    Acquisition known = acquisition;
     return known == null ? null : known.skip();
   }
 
@@ -154,7 +154,7 @@ final class Competition<L> {
         }
       }
       ClientCore core = context.calls().core();
-      PendingAcquire begun =
+      Acquisition begun =
           standsBy
               ? core.standBy(context.session(), traced, waiter, completion)
               : core.acquire(context.session(), traced, waiter, completion);

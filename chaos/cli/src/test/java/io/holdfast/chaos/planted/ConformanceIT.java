@@ -24,12 +24,14 @@ import org.junit.jupiter.api.Test;
 class ConformanceIT {
   private static final Edit NEW_ID_ON_RETRY =
       new Edit(
-          "lock-service/client/src/main/java/io/holdfast/client/internal/Acquisition.java",
-          List.of("    HoldTerms terms = wish.terms();", "    long waitMillis = waitMillisLeft();"),
+          "lock-service/client/src/main/java/io/holdfast/client/internal/AcquireRequest.java",
+          List.of(
+              "    HoldTerms terms = wish.terms();",
+              "    long waitMillis = acquisition.waitMillisLeft();"),
           List.of(
               "    if (attempts > 1) { id = RequestId.of(sequence + 100L * attempts); }",
               "    HoldTerms terms = wish.terms();",
-              "    long waitMillis = waitMillisLeft();"));
+              "    long waitMillis = acquisition.waitMillisLeft();"));
 
   private static Conformance suite;
 

@@ -1,12 +1,10 @@
 package io.holdfast.client.internal;
 
 /**
- * How far the current request of an {@link Acquisition} has come. Whether its caller still waits is
- * a separate matter: a request is followed to its end without one.
+ * How far an {@link AcquireRequest} has come. Whether its caller still waits is a separate matter:
+ * a request is followed to its end without one.
  */
 enum AcquirePhase {
-  /** No request: before the session is open, between two requests, and after the last one. */
-  IDLE,
   /** The request has no response yet. */
   SENT,
   /** The request waits in the service's queue. */
@@ -19,16 +17,18 @@ enum AcquirePhase {
    */
   CHECKING,
   /** The service has forgotten the outcome, and a possible grant is being released. */
-  SEARCHING;
+  SEARCHING,
+  /** Nothing is in flight, and nothing more is sent. */
+  SETTLED;
 
   /** The transition table. */
   boolean leadsTo(AcquirePhase next) {
     return switch (this) {
-      case IDLE -> next == SENT;
       case SENT -> next == QUEUED || !next.isPending();
       case QUEUED -> next == CANCELLING || !next.isPending();
       case CANCELLING -> !next.isPending();
-      case CHECKING, SEARCHING -> next == IDLE;
+      case CHECKING, SEARCHING -> next == SETTLED;
+      case SETTLED -> false;
     };
   }
 
@@ -36,7 +36,7 @@ enum AcquirePhase {
   boolean isPending() {
     return switch (this) {
       case SENT, QUEUED, CANCELLING -> true;
-      case IDLE, CHECKING, SEARCHING -> false;
+      case CHECKING, SEARCHING, SETTLED -> false;
     };
   }
 }

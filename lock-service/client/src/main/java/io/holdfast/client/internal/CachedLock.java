@@ -169,7 +169,7 @@ final class CachedLock {
     private final Completion<List<? extends Holding>> completion;
     private final long startedNanos = runtime.nanoTime();
     private boolean asking;
-    private @Nullable PendingAcquire acquisition;
+    private @Nullable Acquisition acquisition;
     private @Nullable Cancellable timer;
 
     Waiter(Wish wish, @Nullable String thread, Completion<List<? extends Holding>> completion) {

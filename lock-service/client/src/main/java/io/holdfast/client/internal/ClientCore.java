@@ -13,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +20,16 @@ import org.jspecify.annotations.Nullable;
  * be called from one. The same inputs at the same times give the same outputs.
  */
 public final class ClientCore implements Link.Owner {
-  private final ClientRuntime runtime;
-  private final CoreSettings settings;
-  private final CoreListener listener;
-  private final Link link;
+  final ClientRuntime runtime;
+  final CoreSettings settings;
+  final CoreListener listener;
+  final Link link;
+
+  /** The acquires that stand by, and plain ones from their first pause. */
+  final Set<Acquisition> standbys = new LinkedHashSet<>();
+
   private final Set<SessionCore> sessions = new LinkedHashSet<>();
   private final Set<WatchCore> watches = new LinkedHashSet<>();
-  private final Set<Standby> standbys = new LinkedHashSet<>();
   private final WatchPulse pulse;
 
   /** By TTL in milliseconds. */
@@ -50,7 +52,7 @@ public final class ClientCore implements Link.Owner {
    *
    * @param ttlMillis its TTL, or 0 for that of the client
    */
-  private SessionCore sharedSession(long ttlMillis) {
+  SessionCore sharedSession(long ttlMillis) {
     long ttl = ttlMillis == 0 ? settings.sessionTtlMillis() : ttlMillis;
     SessionCore session = shared.get(ttl);
     if (session == null) {
@@ -100,59 +102,30 @@ public final class ClientCore implements Link.Owner {
    * @param waiter the thread that waits, or null
    * @param completion gets the leases, or none if they were not granted in time
    */
-  public PendingAcquire acquire(
+  public Acquisition acquire(
       @Nullable SessionCore session,
       Wish wish,
       @Nullable String waiter,
       Completion<? super List<LeaseCore>> completion) {
-    return acquire(session, wish, waiter, false, completion);
+    Acquisition acquisition = new Acquisition(this, session, wish, waiter, false, completion);
+    acquisition.start();
+    return acquisition;
   }
 
   /** As {@link #acquire}, but retries every transient failure until the wait ends. */
-  public PendingAcquire standBy(
+  public Acquisition standBy(
       @Nullable SessionCore session,
       Wish wish,
       @Nullable String waiter,
       Completion<? super List<LeaseCore>> completion) {
-    return acquire(session, wish, waiter, true, completion);
-  }
-
-  private Standby acquire(
-      @Nullable SessionCore session,
-      Wish wish,
-      @Nullable String waiter,
-      boolean standsBy,
-      Completion<? super List<LeaseCore>> completion) {
-    Supplier<SessionCore> sessions =
-        session == null ? () -> sharedSession(wish.terms().ttlMillis()) : () -> session;
-    Standby.Source source =
-        new Standby.Source() {
-          @Override
-          public PendingAcquire acquire(Wish next, Completion<List<LeaseCore>> result) {
-            Acquisition acquisition =
-                new Acquisition(runtime, settings, sessions, next, waiter, result);
-            acquisition.start();
-            return acquisition;
-          }
-
-          @Override
-          public boolean retries(CallFailure failure) {
-            boolean isOverload =
-                failure.kind() == CallFailure.Kind.UNAVAILABLE && link.isOverloaded();
-            return (standsBy || isOverload) && !closed && (session == null || !session.hasEnded());
-          }
-
-          @Override
-          public boolean standsBy() {
-            return standsBy;
-          }
-        };
-    Standby standby = new Standby(runtime, listener, standbys, source, wish, completion);
-    if (standsBy) {
-      standbys.add(standby);
-    }
+    Acquisition standby = new Acquisition(this, session, wish, waiter, true, completion);
+    standbys.add(standby);
     standby.start();
     return standby;
+  }
+
+  boolean isClosed() {
+    return closed;
   }
 
   @Override
@@ -160,9 +133,11 @@ public final class ClientCore implements Link.Owner {
     List.copyOf(standbys).forEach(standby -> standby.stop(why));
   }
 
-  /** Stops the acquires that {@link #standBy} has started. */
+  /** Stops standbys. The application may need a plain acquire to finish its work. */
   public void jvmShutsDown() {
-    List.copyOf(standbys).forEach(Standby::jvmShutsDown);
+    List.copyOf(standbys).stream()
+        .filter(it -> it.standsBy)
+        .forEach(it -> it.stop(CallFailure.shuttingDown()));
   }
 
   /** Sends a request without a session, repeatedly until it has an answer. */
@@ -255,7 +230,7 @@ public final class ClientCore implements Link.Owner {
     link.stop();
     CallFailure failure = CallFailure.broken(thrown);
     while (!standbys.isEmpty()) {
-      Standby standby = standbys.iterator().next();
+      Acquisition standby = standbys.iterator().next();
       standby.fail(failure);
       standbys.remove(standby);
     }

@@ -14,19 +14,23 @@ public interface Completion<T> {
   /** The operation failed, or its outcome is unknown. */
   void failed(CallFailure failure);
 
-  /** The same completion, with an action that sees a failure first. */
-  default Completion<T> onFailure(Consumer<CallFailure> first) {
+  /** A completion made of two functions. */
+  static <T> Completion<T> of(Consumer<T> onSuccess, Consumer<CallFailure> onFailure) {
     return new Completion<>() {
       @Override
       public void succeeded(T value) {
-        Completion.this.succeeded(value);
+        onSuccess.accept(value);
       }
 
       @Override
       public void failed(CallFailure failure) {
-        first.accept(failure);
-        Completion.this.failed(failure);
+        onFailure.accept(failure);
       }
     };
+  }
+
+  /** The same completion, with an action that sees a failure first. */
+  default Completion<T> onFailure(Consumer<CallFailure> first) {
+    return of(this::succeeded, first.andThen(this::failed));
   }
 }

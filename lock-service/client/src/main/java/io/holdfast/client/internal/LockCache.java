@@ -120,7 +120,7 @@ public final class LockCache {
     return withdrawal;
   }
 
-  PendingAcquire ask(
+  Acquisition ask(
       Key key, Wish wish, @Nullable String thread, Completion<List<LeaseCore>> completion) {
     return core.acquire(key.session(), wish, thread, completion);
   }

@@ -235,7 +235,7 @@ public final class SessionCore {
     }
     if (leases.isTimeToLook(runtime.nanoTime())) {
       leases.lookForDropped(listener);
-      waits.lookForOwnHolds(leases.locks(), listener);
+      waits.lookForOwnHolds(leases.locks());
     }
     idleAtKeepAlive = closesWhenIdle && isIdle();
     if (idleAtKeepAlive) {
@@ -405,11 +405,6 @@ public final class SessionCore {
     return runtime.schedule(delayNanos, task);
   }
 
-  /** Schedules the task by which a caller gives up. */
-  Cancellable deadline(long delayNanos, Runnable task) {
-    return link.deadline(delayNanos, task);
-  }
-
   /** Sends a request of the session's sequence. */
   void call(RequestSequence.Template request, Completion<Reply> completion) {
     sequence.send(request, settings.requestTimeoutNanos(), false, completion);
@@ -420,17 +415,6 @@ public final class SessionCore {
     sequence.send(request, settings.requestTimeoutNanos(), true, completion);
   }
 
-  /** Sends the events of a waiting request to its acquisition. */
-  void register(long number, Acquisition acquisition) {
-    waits.add(number, acquisition);
-  }
-
-  /** The acquisition has ended, so its request is not sent again. */
-  void settled(long number) {
-    waits.remove(number);
-    sequence.settled(number);
-  }
-
   /** The feature level of the connected peer. */
   int level() {
     return link.level();
@@ -439,11 +423,6 @@ public final class SessionCore {
   /** A feature level that the cluster has certainly enabled. */
   int enabledLevel() {
     return link.enabledLevel();
-  }
-
-  /** Why the service cannot be reached, as part of a sentence; empty if it can. */
-  String trouble() {
-    return link.trouble();
   }
 
   /**

@@ -9,38 +9,38 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The acquisitions of a session that have no final answer yet, by the number of their request. */
+/** The acquire requests of a session that have no final answer yet, by their number. */
 final class SessionWaits {
-  private final Map<Long, Acquisition> acquisitions = new HashMap<>();
+  private final Map<Long, AcquireRequest> requests = new HashMap<>();
 
-  void add(long number, Acquisition acquisition) {
-    acquisitions.put(number, acquisition);
+  void add(long number, AcquireRequest request) {
+    requests.put(number, request);
   }
 
   void remove(long number) {
-    acquisitions.remove(number);
+    requests.remove(number);
   }
 
   boolean isEmpty() {
-    return acquisitions.isEmpty();
+    return requests.isEmpty();
   }
 
   void clear() {
-    acquisitions.clear();
+    requests.clear();
   }
 
   void leaveTo(SessionClosing closing) {
-    acquisitions.values().forEach(it -> it.leaveTo(closing));
+    requests.values().forEach(it -> it.leaveTo(closing));
   }
 
   /** The peer's keep-alives do not say how far the log has come. */
   void confirmTimedWaits() {
-    List.copyOf(acquisitions.values()).forEach(Acquisition::confirmTimedWait);
+    List.copyOf(requests.values()).forEach(AcquireRequest::confirmTimedWait);
   }
 
-  /** Whether the waiter of this acquisition has another one that it still wants. */
-  boolean hasOtherOf(Acquisition acquisition) {
-    return acquisitions.values().stream().anyMatch(it -> it.waitsBeside(acquisition));
+  /** Whether the waiter of this request has another one that it still wants. */
+  boolean hasOtherOf(AcquireRequest request) {
+    return requests.values().stream().anyMatch(it -> it.waitsBeside(request));
   }
 
   void granted(Event.Granted granted, LogMarks marks) {
@@ -60,28 +60,28 @@ final class SessionWaits {
 
   /** The list of the session's holds may overtake the answer that reports a grant. */
   void mayHaveMissedEvents() {
-    acquisitions.values().forEach(Acquisition::mayHaveMissedEvents);
+    requests.values().forEach(AcquireRequest::mayHaveMissedEvents);
   }
 
   /** The end of a hold may overtake its grant. */
   void revoked(Grant hold) {
-    acquisitions.values().forEach(it -> it.revoked(hold));
+    requests.values().forEach(it -> it.revoked(hold));
   }
 
   /** So may its recall. */
   void recalled(Grant hold) {
-    acquisitions.values().forEach(it -> it.recalled(hold));
+    requests.values().forEach(it -> it.recalled(hold));
   }
 
   void ended(Event.WaitEnded ended) {
     tell(ended.requestId(), it -> it.waitEnded(ended.reason(), ended.skip()));
   }
 
-  private void tell(RequestId id, Consumer<Acquisition> action) {
+  private void tell(RequestId id, Consumer<AcquireRequest> action) {
     if (id instanceof RequestId.Sequence number) {
-      Acquisition acquisition = acquisitions.get(number.number());
-      if (acquisition != null) {
-        action.accept(acquisition);
+      AcquireRequest request = requests.get(number.number());
+      if (request != null) {
+        action.accept(request);
       }
     }
   }
@@ -90,7 +90,7 @@ final class SessionWaits {
    * Reports those that have waited for long for a lock that the session holds itself. Perhaps the
    * application forgot a release.
    */
-  void lookForOwnHolds(Set<String> held, CoreListener listener) {
-    acquisitions.values().forEach(it -> it.lookForOwnHold(held, listener));
+  void lookForOwnHolds(Set<String> held) {
+    requests.values().forEach(it -> it.lookForOwnHold(held));
   }
 }

@@ -1,0 +1,534 @@
+package io.holdfast.client.internal;
+
+import io.holdfast.api.CandidateWaiter;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Feature;
+import io.holdfast.api.Grant;
+import io.holdfast.api.Limits;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.api.RequestId;
+import io.holdfast.api.RunOutcome;
+import io.holdfast.api.Skip;
+import io.holdfast.api.WaitEnd;
+import io.holdfast.client.internal.Acquisition.Wish;
+import io.holdfast.client.internal.GrantReport.Standing;
+import io.holdfast.client.spi.ClientRuntime;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request of an {@link Acquisition}, with one session, number and owner. It reports one {@link
+ * Outcome}, and leaves no unknown hold behind: a grant that comes after that outcome, or after the
+ * caller has gone, is released.
+ */
+final class AcquireRequest implements Completion<Reply> {
+  sealed interface Outcome {
+    /** The service has decided. There are no leases if it did not grant the locks. */
+    record Answered(List<LeaseCore> leases, @Nullable Skip skip) implements Outcome {}
+
+    record Failed(CallFailure failure) implements Outcome {}
+
+    /** The request has decided nothing, and another one may follow at once. */
+    record Retry() implements Outcome {}
+
+    /** The same, and the name of its owner is still reserved. */
+    record RetryAs(String owner) implements Outcome {}
+  }
+
+  /** Pause before a lock is asked for again that an earlier attempt still holds. */
+  private static final long LEFTOVER_NANOS = 50_000_000;
+
+  private final Acquisition acquisition;
+  private final Wish wish;
+  private final ClientRuntime runtime;
+  private final SessionCore session;
+  private final long sequence;
+  private final String owner;
+  final @Nullable String waiter;
+
+  /** A moment at which the leader had not granted the lock. */
+  private Moment notGranted;
+
+  /** Holds of the wanted locks whose end was reported since the request was sent. */
+  private final Set<Grant> revoked = new HashSet<>(0);
+
+  /** The same for their recall. */
+  private final List<Grant> recalled = new ArrayList<>(0);
+
+  /** The cached holds that the waiter was using when the request was last sent. */
+  private List<Grant> using = List.of();
+
+  /** Whether its hold may have been granted and taken while no events reached the client. */
+  private boolean missedEvents;
+
+  /** The grants that are being checked. The service may have dropped the answer that named them. */
+  private List<Grant> checking = List.of();
+
+  private int attempts;
+
+  /** Whether the service will know the request's id for as long as a hold of it lasts. */
+  private boolean retained;
+
+  /** Whether the request was sent while a release or withdrawal of its waiter was in flight. */
+  private final boolean sentBesideLeftovers;
+
+  private AcquirePhase phase = AcquirePhase.SENT;
+  private boolean hasCaller = true;
+  private long queuedNanos;
+  private @Nullable StartConfirmation confirmation;
+
+  /** Takes the next number of an open session, so {@link #send} must follow at once. */
+  AcquireRequest(
+      Acquisition acquisition,
+      ClientRuntime runtime,
+      SessionCore session,
+      String owner,
+      @Nullable String thread) {
+    this.acquisition = acquisition;
+    this.wish = acquisition.wish;
+    this.runtime = runtime;
+    this.session = session;
+    this.sequence = session.sequence().next();
+    this.owner = owner;
+    this.waiter = thread == null || mayHandOn(thread) ? null : thread;
+    this.notGranted = Moment.now(runtime);
+    this.sentBesideLeftovers = session.sequence().hasLeftovers(waiter);
+  }
+
+  private void enter(AcquirePhase next) {
+    if (!phase.leadsTo(next)) {
+      throw new IllegalStateException(
+          "the acquire of " + wish.locks() + " cannot go from " + phase + " to " + next);
+    }
+    phase = next;
+  }
+
+  /** The request is not sent again, and gets no more events. */
+  private void settle(AcquirePhase next) {
+    enter(next);
+    session.waits().remove(sequence);
+    session.sequence().settled(sequence);
+  }
+
+  private void end(Outcome outcome) {
+    if (hasCaller) {
+      hasCaller = false;
+      acquisition.ended(session, outcome);
+    }
+  }
+
+  private void fail(CallFailure failure) {
+    end(new Outcome.Failed(failure));
+  }
+
+  /**
+   * Deadlock detection assumes that a waiter releases nothing while it waits. That is wrong for a
+   * hold that is handed to another thread, as permits commonly are.
+   */
+  private boolean mayHandOn(String thread) {
+    HoldTerms terms = wish.terms();
+    return terms.releaser() == HoldTerms.Releaser.OTHER_THREAD
+        || (terms.mode().limit() != 0
+            && session.leases().mayHaveHandedOn(thread, wish.locks().get(0)));
+  }
+
+  void send() {
+    session.waits().add(sequence, this);
+    session.sequence().send(this::request, Call.NO_DEADLINE, true, this);
+  }
+
+  private Request request(RequestId id, long acknowledgedBelow) {
+    if (attempts++ == 0) {
+      retained = Feature.RETENTION.isIn(session.enabledLevel());
+    }
+    HoldTerms terms = wish.terms();
+    long waitMillis = acquisition.waitMillisLeft();
+    // A peer of the first release refuses fields that it does not know.
+    boolean former = !Feature.SEPARATE_HOLDS.isIn(session.level());
+    String declared =
+        terms.releaser() == HoldTerms.Releaser.CANDIDATE ? CandidateWaiter.of(owner) : waiter;
+    String named = former ? null : declared;
+    String trace = former ? null : wish.traceparent();
+    boolean caches = Feature.CACHING.isIn(session.level());
+    using = caches && waitMillis != 0 ? session.leases().cachedInUseBy(waiter) : List.of();
+    if (wish.all()) {
+      return new Request.AcquireAll(
+          session.id(),
+          id,
+          acknowledgedBelow,
+          wish.locks(),
+          owner,
+          waitMillis,
+          terms.holdMillis(),
+          named,
+          trace,
+          using);
+    }
+    return new Request.Acquire(
+        session.id(),
+        0,
+        id,
+        acknowledgedBelow,
+        wish.locks().get(0),
+        owner,
+        terms.mode(),
+        waitMillis,
+        terms.holdMillis(),
+        named,
+        trace,
+        caches && terms.cached(),
+        using,
+        wish.period() == null ? null : wish.period().forLevel(session.level()));
+  }
+
+  @Override
+  public void succeeded(Reply reply) {
+    // A leader of the first release does not mark the answers that it repeats.
+    boolean repeated =
+        reply.repeated() || (attempts > 1 && !Feature.RETENTION.isIn(session.level()));
+    if (reply instanceof Reply.Granted one) {
+      List<Grant> grants = List.of(new Grant(one.lock(), one.token()));
+      GrantReport report = GrantReport.ofAnswer(grants, one.index(), one.held(), repeated);
+      granted(report.cached(one.cached()).of(one.attempt()));
+    } else if (reply instanceof Reply.GrantedAll all) {
+      granted(GrantReport.ofAnswer(all.grants(), all.index(), all.held(), repeated));
+    } else if (reply instanceof Reply.WaitCancelled cancelled) {
+      cancelled(cancelled);
+    } else if (reply instanceof Reply.Queued) {
+      queued();
+    } else if (reply instanceof Reply.Skipped skipped) {
+      notGranted(skipped.skip());
+    } else if (reply instanceof Reply.Busy) {
+      notGranted(null);
+    } else {
+      refused(CallFailure.unknown("unexpected response to the acquire: " + reply.kind()));
+    }
+  }
+
+  @Override
+  public void failed(CallFailure failure) {
+    if (session.sequence().isOpen(sequence)) {
+      fail(failure); // The search for the outcome goes on, and a grant is given back.
+    } else if (failure.detail().error() == ErrorCode.REQUEST_TOO_OLD) {
+      lookForGrants();
+    } else if (isInTheWayOfItself(failure)) {
+      settle(AcquirePhase.SETTLED);
+      runtime.schedule(LEFTOVER_NANOS, () -> end(new Outcome.RetryAs(owner)));
+    } else {
+      refused(failure);
+    }
+  }
+
+  /** The request will not run again. Releases a grant that the service may have forgotten. */
+  private void lookForGrants() {
+    settle(AcquirePhase.SEARCHING);
+    if (retained) {
+      searched(true);
+    } else {
+      session.holds().releaseHoldsOf(owner, sequence, wish.locks(), this::searched);
+    }
+  }
+
+  /**
+   * @param cleared whether the owner's name is known to be free; if not, a retry takes another
+   */
+  private void searched(boolean cleared) {
+    enter(AcquirePhase.SETTLED);
+    if (cleared && !hasCaller) {
+      freeNames();
+    }
+    end(cleared ? new Outcome.RetryAs(owner) : new Outcome.Retry());
+  }
+
+  /**
+   * Whether a deadlock may consist of holds or waits that the waiter has given up, and whose end
+   * the service had not heard of yet. A waiter that has nothing else is in no cycle at all.
+   */
+  private boolean isInTheWayOfItself(CallFailure failure) {
+    if (failure.detail().error() != ErrorCode.DEADLOCK) {
+      return false;
+    }
+    SessionLeases leases = session.leases();
+    boolean hasMore =
+        leases.hasHoldOf(waiter, owner) || session.waits().hasOtherOf(this) || !using.isEmpty();
+    return sentBesideLeftovers
+        || session.sequence().hasLeftovers(waiter)
+        || !hasMore
+        || (failure.detail().cycle().size() == 1
+            && wish.locks().stream().noneMatch(leases::hasLock));
+  }
+
+  boolean waitsBeside(AcquireRequest other) {
+    return other != this && hasCaller && waiter != null && waiter.equals(other.waiter);
+  }
+
+  /** All locks were granted. */
+  void granted(GrantReport report) {
+    if (!phase.isPending()) {
+      return;
+    }
+    if (!hasCaller || !report.needsCheck()) {
+      take(report, report.standing() != Standing.ENDED);
+      return;
+    }
+    enter(AcquirePhase.CHECKING);
+    checking = report.grants();
+    session.sequence().settled(sequence);
+    if (report.needsConfirmation()) {
+      confirmation = new StartConfirmation(session, this::fail, started -> take(report, started));
+      confirmation.send(report.grants().get(0));
+      return;
+    }
+    Consumer<List<Grant>> checked =
+        unchecked -> take(report, unchecked.isEmpty() || report.standing() == Standing.LATE);
+    new HoldCheck(session, report.grants(), revoked::add, checked).run();
+  }
+
+  /** An event comes over the attachment, and so does any revocation that follows it. */
+  void grantedByEvent(GrantReport report) {
+    missedEvents &= phase == AcquirePhase.CHECKING;
+    granted(report);
+  }
+
+  void mayHaveMissedEvents() {
+    missedEvents = true;
+  }
+
+  void revoked(Grant hold) {
+    if (wish.locks().contains(hold.lock())) {
+      revoked.add(hold);
+    }
+  }
+
+  void recalled(Grant hold) {
+    if (wish.terms().cached() && wish.locks().contains(hold.lock())) {
+      recalled.add(hold);
+    }
+  }
+
+  /**
+   * Makes leases of a grant, or gives it back.
+   *
+   * @param stands false if a hold has ended, or if that cannot be found out
+   */
+  private void take(GrantReport report, boolean stands) {
+    settle(AcquirePhase.SETTLED);
+    List<Grant> grants = report.grants();
+    if (session.hasEnded()) {
+      end(new Outcome.Retry());
+      return;
+    }
+    long holdMillis = wish.terms().holdMillis();
+    long spentNanos = holdMillis == 0 ? 0 : spentNanos(report.index());
+    boolean isOver = holdMillis != 0 && spentNanos >= holdMillis * 1_000_000;
+    if (!hasCaller || !stands || isOver || anyHasEnded(grants)) {
+      for (Grant grant : grants) {
+        RunOutcome outcome = report.attempt() == null ? null : RunOutcome.GIVEN_BACK;
+        session.release(grant, owner, waiter, new Release.Terms(0, outcome), Ignored.INSTANCE);
+      }
+      end(new Outcome.Retry()); // The name stays reserved until its hold is gone.
+      return;
+    }
+    List<LeaseCore> leases = new ArrayList<>(grants.size());
+    long heldFromNanos = runtime.nanoTime() - spentNanos;
+    for (Grant grant : grants) {
+      leases.add(new LeaseCore(session, grant, owner, waiter, wish.terms(), heldFromNanos));
+    }
+    if (report.cached() && !recalled.contains(grants.get(0))) {
+      leases.get(0).markCached();
+    }
+    leases.get(0).setAttempt(report.attempt());
+    leases.forEach(LeaseCore::begin);
+    if (missedEvents) {
+      session.compareHolds();
+    }
+    end(new Outcome.Answered(leases, null));
+  }
+
+  private boolean anyHasEnded(List<Grant> holds) {
+    for (Grant hold : holds) {
+      if (revoked.contains(hold) || session.holds().isReleasing(hold)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * How much of the longest hold counts as spent. The grant is no older than the last moment at
+   * which the leader knew of none. The service ends the hold one TTL later than necessary, so half
+   * of that is allowed for the time from that moment to the news of the grant.
+   */
+  private long spentNanos(long grantIndex) {
+    Moment from = session.marks().lastBefore(grantIndex, notGranted);
+    return Math.max(0, from.nanosUntil(Moment.now(runtime)) - session.ttlNanos() / 2);
+  }
+
+  /** Finds a later moment to count the longest hold from, if keep-alives give none. */
+  void confirmTimedWait() {
+    if (phase == AcquirePhase.QUEUED && hasCaller && wish.terms().holdMillis() != 0) {
+      session.sequence().repeat(sequence);
+    }
+  }
+
+  void lookForOwnHold(Set<String> held) {
+    if (hasCaller) {
+      acquisition.lookForOwnHold(held);
+    }
+  }
+
+  private void queued() {
+    if (phase == AcquirePhase.SENT) {
+      enter(AcquirePhase.QUEUED);
+      queuedNanos = runtime.nanoTime();
+    }
+    Moment asOf = session.sequence().waitingAsOf(sequence);
+    notGranted = asOf == null ? notGranted : notGranted.orLater(asOf);
+    if (!hasCaller && phase == AcquirePhase.QUEUED) {
+      cancel();
+    }
+  }
+
+  /** The service ended the wait. */
+  void waitEnded(WaitEnd reason, @Nullable Skip why) {
+    if (!phase.isPending() && reason != WaitEnd.SESSION_ENDED) {
+      return;
+    }
+    if (why != null) {
+      notGranted(why);
+      return;
+    }
+    switch (reason) {
+      case TIMEOUT, REPLACED -> notGranted(null);
+      case CANCELLED -> confirmCancellation();
+      case SESSION_ENDED -> session.endedAtService(); // This wait ended with it.
+    }
+  }
+
+  /**
+   * A peer also reports a wait as cancelled if its result is no longer stored, and that result may
+   * be a grant. The response to the client's own cancellation, or to a retry, tells them apart.
+   */
+  private void confirmCancellation() {
+    if (phase != AcquirePhase.CANCELLING) {
+      session.sequence().repeat(sequence);
+    }
+  }
+
+  private void notGranted(@Nullable Skip why) {
+    settle(AcquirePhase.SETTLED);
+    freeNames();
+    end(new Outcome.Answered(List.of(), why));
+  }
+
+  private void refused(CallFailure failure) {
+    settle(AcquirePhase.SETTLED);
+    if (failure.kind() == CallFailure.Kind.REFUSED) {
+      freeNames();
+    } else if (failure.kind() == CallFailure.Kind.UNKNOWN) {
+      session.holds().releaseHoldsOf(owner, sequence, wish.locks(), cleared -> {});
+    }
+    fail(failure);
+  }
+
+  private void freeNames() {
+    for (String lock : wish.locks()) {
+      session.leases().names().free(lock, owner);
+    }
+  }
+
+  boolean isQueued() {
+    return phase == AcquirePhase.QUEUED;
+  }
+
+  /** The service extends a short wait to the time that a cached hold gets for its recall. */
+  long recallNanosLeft() {
+    return Math.max(0, queuedNanos + Limits.RECALL_WAIT_MILLIS * 1_000_000 - runtime.nanoTime());
+  }
+
+  boolean mayTakeEffect() {
+    return phase.isPending()
+        ? session.sequence().mayTakeEffect(sequence)
+        : phase != AcquirePhase.SETTLED;
+  }
+
+  /** The caller has gone, and gets no outcome. */
+  void abandon() {
+    if (!hasCaller) {
+      return;
+    }
+    hasCaller = false;
+    session.sequence().leftBehind(sequence, waiter);
+    switch (phase) {
+      case SETTLED -> freeNames();
+      case SENT -> {
+        if (!mayTakeEffect()) {
+          notGranted(null);
+        }
+      }
+      case QUEUED -> cancel();
+      case CHECKING -> {
+        if (confirmation != null) {
+          confirmation.abandon();
+        }
+      }
+      case CANCELLING, SEARCHING -> {
+        // The request in flight will end it.
+      }
+    }
+  }
+
+  /** The session is closing. A period that it may be granted must be given back. */
+  void leaveTo(SessionClosing closing) {
+    if (wish.period() == null) {
+      return;
+    }
+    boolean hasArrived = phase != AcquirePhase.SENT;
+    if (phase == AcquirePhase.CHECKING) {
+      checking.forEach(hold -> closing.giveBack(hold, owner));
+    } else if (hasArrived || mayTakeEffect()) {
+      closing.withdraw(RequestId.of(sequence), wish.locks().get(0), owner, !hasArrived);
+    }
+  }
+
+  /** Asks the service to end the wait. Its outcome may become known before the response. */
+  void cancel() {
+    enter(AcquirePhase.CANCELLING);
+    RequestSequence requests = session.sequence();
+    Request cancel = new Request.CancelWait(session.id(), RequestId.of(sequence));
+    Completion<Reply> response =
+        Completion.of(
+            reply -> {
+              if (requests.isOpen(sequence)) {
+                cancelled((Reply.WaitCancelled) reply);
+              }
+            },
+            failure -> {
+              if (requests.isOpen(sequence)
+                  && failure.detail().error() != ErrorCode.OUTCOME_UNKNOWN) {
+                lookForGrants();
+              }
+            });
+    requests.send((id, below) -> cancel, Call.NO_DEADLINE, true, response).insist();
+  }
+
+  private void cancelled(Reply.WaitCancelled found) {
+    if (found.skip() != null) {
+      notGranted(found.skip());
+      return;
+    }
+    switch (found.outcome()) {
+      case GRANTED ->
+          granted(
+              GrantReport.ofAnswer(found.grants(), found.index(), found.held(), true)
+                  .of(found.attempt()));
+      case WITHDRAWN -> notGranted(null);
+      case ENDED -> lookForGrants();
+    }
+  }
+}
