@@ -27,7 +27,7 @@ class ForgottenGrantTest {
 
   @Test
   void acquireTheServiceHasForgottenIsAskedAnewForTheSameOwner() {
-    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
+    CompletableFuture<Lease> acquiring = client.lock("x").owner("me").acquireAsync();
     Request.Acquire first = (Request.Acquire) script.line().last(Request.Acquire.class).request();
     script
         .line()

@@ -35,9 +35,6 @@ final class AcquireRequest implements Completion<Reply> {
 
     /** The request has decided nothing, and another one may follow at once. */
     record Retry() implements Outcome {}
-
-    /** The same, and the name of its owner is still reserved. */
-    record RetryAs(String owner) implements Outcome {}
   }
 
   /** Pause before a lock is asked for again that an earlier attempt still holds. */
@@ -49,7 +46,7 @@ final class AcquireRequest implements Completion<Reply> {
   private final SessionCore session;
   private final long sequence;
   private final String owner;
-  final @Nullable String waiter;
+  private final @Nullable String waiter;
 
   /** A moment at which the leader had not granted the lock. */
   private Moment notGranted;
@@ -87,14 +84,13 @@ final class AcquireRequest implements Completion<Reply> {
       Acquisition acquisition,
       ClientRuntime runtime,
       SessionCore session,
-      String owner,
       @Nullable String thread) {
     this.acquisition = acquisition;
     this.wish = acquisition.wish;
     this.runtime = runtime;
     this.session = session;
     this.sequence = session.sequence().next();
-    this.owner = owner;
+    this.owner = session.leases().names().take(wish.locks(), wish.terms().owner(), thread);
     this.waiter = thread == null || mayHandOn(thread) ? null : thread;
     this.notGranted = Moment.now(runtime);
     this.sentBesideLeftovers = session.sequence().hasLeftovers(waiter);
@@ -218,7 +214,8 @@ final class AcquireRequest implements Completion<Reply> {
       lookForGrants();
     } else if (isInTheWayOfItself(failure)) {
       settle(AcquirePhase.SETTLED);
-      runtime.schedule(LEFTOVER_NANOS, () -> end(new Outcome.RetryAs(owner)));
+      freeNames();
+      runtime.schedule(LEFTOVER_NANOS, () -> end(new Outcome.Retry()));
     } else {
       refused(failure);
     }
@@ -239,10 +236,10 @@ final class AcquireRequest implements Completion<Reply> {
    */
   private void searched(boolean cleared) {
     enter(AcquirePhase.SETTLED);
-    if (cleared && !hasCaller) {
+    if (cleared) {
       freeNames();
     }
-    end(cleared ? new Outcome.RetryAs(owner) : new Outcome.Retry());
+    end(new Outcome.Retry());
   }
 
   /**
@@ -465,7 +462,6 @@ final class AcquireRequest implements Completion<Reply> {
     hasCaller = false;
     session.sequence().leftBehind(sequence, waiter);
     switch (phase) {
-      case SETTLED -> freeNames();
       case SENT -> {
         if (!mayTakeEffect()) {
           notGranted(null);
@@ -477,8 +473,8 @@ final class AcquireRequest implements Completion<Reply> {
           confirmation.abandon();
         }
       }
-      case CANCELLING, SEARCHING -> {
-        // The request in flight will end it.
+      case CANCELLING, SEARCHING, SETTLED -> {
+        // It has ended, or the request in flight will end it.
       }
     }
   }

@@ -80,9 +80,6 @@ public final class Acquisition {
   private final @Nullable String waiter;
   private final Completion<? super List<LeaseCore>> completion;
   private final long startedNanos;
-  private long roundStartedNanos;
-  private long roundWaitMillis;
-  private @Nullable String roundWaiter;
   private State state = State.WAITING;
   private @Nullable AcquireRequest request;
 
@@ -115,13 +112,9 @@ public final class Acquisition {
 
   /** Begins, or resumes after a pause. */
   void start() {
-    roundStartedNanos = client.runtime.nanoTime();
-    roundWaitMillis = failures == 0 ? wish.waitMillis() : Math.max(1, nanosLeft() / 1_000_000);
-    roundWaiter = waiter;
-    ownHoldReported = false;
     SessionCore session = session();
     if (wish.waitMillis() != Limits.WAIT_FOR_EVER) {
-      setDeadline(roundWaitMillis * 1_000_000 + graceNanos());
+      setDeadline(nanosLeft() + graceNanos());
     }
     sendWhenOpen(session);
   }
@@ -137,15 +130,9 @@ public final class Acquisition {
 
   private void send(SessionCore session) {
     if (state != State.ENDED) {
-      String owner = session.leases().names().take(wish.locks(), wish.terms().owner(), roundWaiter);
-      send(new AcquireRequest(this, client.runtime, session, owner, roundWaiter));
+      request = new AcquireRequest(this, client.runtime, session, waiter);
+      request.send();
     }
-  }
-
-  private void send(AcquireRequest next) {
-    request = next;
-    roundWaiter = next.waiter;
-    next.send();
   }
 
   /** A request has ended, or its session could not be opened. Retries, or completes the call. */
@@ -162,12 +149,7 @@ public final class Acquisition {
     } else if (session.hasEnded()) {
       retryOrFail(
           session, CallFailure.sessionLost("the session ended before the lock was granted"));
-    } else if (outcome instanceof Outcome.RetryAs same && state == State.WAITING) {
-      send(new AcquireRequest(this, client.runtime, session, same.owner(), roundWaiter));
     } else if (state == State.OVERDUE) {
-      if (outcome instanceof Outcome.RetryAs same) {
-        wish.locks().forEach(lock -> session.leases().names().free(lock, same.owner()));
-      }
       succeed(List.of());
     } else {
       send(session);
@@ -221,7 +203,7 @@ public final class Acquisition {
       return wish.waitMillis();
     }
     long left =
-        Math.max(1, roundWaitMillis - (client.runtime.nanoTime() - roundStartedNanos) / 1_000_000);
+        Math.max(1, wish.waitMillis() - (client.runtime.nanoTime() - startedNanos) / 1_000_000);
     return left > Limits.WAIT_MILLIS_MAX ? Limits.WAIT_FOR_EVER : left;
   }
 
@@ -254,7 +236,7 @@ public final class Acquisition {
 
   /** Warns once of a long wait for one of these locks, which the same session holds. */
   void lookForOwnHold(Set<String> held) {
-    long waitedNanos = client.runtime.nanoTime() - roundStartedNanos;
+    long waitedNanos = client.runtime.nanoTime() - startedNanos;
     for (String lock : wish.locks()) {
       if (!ownHoldReported && waitedNanos >= LONG_WAIT_NANOS && held.contains(lock)) {
         ownHoldReported = true;
