@@ -50,7 +50,8 @@ final class EarlierAttempts {
     if (lock == null) {
       outcome.failed(refusal);
     } else {
-      submit.accept(call.followedBy(useUp(request.session(), id, lock), new UsedUp()));
+      Completion<Reply> next = usedUp(() -> outcome.failed(refusal), this::lookUp, outcome::failed);
+      submit.accept(call.followedBy(useUp(request.session(), id, lock), next));
     }
   }
 
@@ -70,26 +71,27 @@ final class EarlierAttempts {
     return request.op().isRead() || request instanceof Request.Start ? null : request.lock();
   }
 
-  private final class UsedUp implements Completion<Reply> {
-    @Override
-    public void succeeded(Reply reply) {
-      lookUp();
-    }
+  /**
+   * Reads the response to {@link #useUp}. Its refusal is final even if an earlier attempt got no
+   * response, because none of them changes anything.
+   */
+  static Completion<Reply> usedUp(
+      Runnable wasFree, Runnable wasTaken, Consumer<CallFailure> unknown) {
+    return Completion.of(
+        reply -> wasTaken.run(),
+        failure -> {
+          if (!failure.isRefusalOfAttempt()) {
+            unknown.accept(failure);
+          } else if (failure.detail().error() == ErrorCode.NOT_HOLDER) {
+            wasFree.run();
+          } else {
+            wasTaken.run();
+          }
+        });
+  }
 
-    @Override
-    public void failed(CallFailure failure) {
-      if (!failure.isRefusalOfAttempt()) {
-        outcome.failed(failure);
-      } else if (failure.detail().error() == ErrorCode.NOT_HOLDER) {
-        outcome.failed(refusal);
-      } else {
-        lookUp();
-      }
-    }
-
-    private void lookUp() {
-      submit.accept(call.followedBy(new Request.CancelWait(request.session(), id), new Found()));
-    }
+  private void lookUp() {
+    submit.accept(call.followedBy(new Request.CancelWait(request.session(), id), new Found()));
   }
 
   private final class Found implements Completion<Reply> {

@@ -1,6 +1,5 @@
 package io.holdfast.client.internal;
 
-import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
@@ -9,7 +8,6 @@ import io.holdfast.api.RunOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +38,7 @@ final class SessionClosing {
 
   /** Adds a release. */
   void release(Supplier<Request> release) {
-    firstSteps.add(() -> send(release, reply -> {}, refusal -> {}));
+    firstSteps.add(() -> send(release, reply -> {}));
   }
 
   /** Adds a hold whose work will not begin. */
@@ -55,17 +53,9 @@ final class SessionClosing {
    */
   void withdraw(RequestId id, String lock, String owner, boolean mayArrive) {
     Runnable cancel = () -> cancel(id, owner);
-    Consumer<CallFailure> cancelIfItRan =
-        refusal -> {
-          if (refusal.detail().error() != ErrorCode.NOT_HOLDER) {
-            cancel.run();
-          }
-        };
     Supplier<Request> useUp = () -> EarlierAttempts.useUp(session.id(), id, lock);
-    // That the acquire has the id is final, even if an earlier attempt to use it up got no answer.
-    Predicate<CallFailure> isTaken = it -> it.detail().error() == ErrorCode.INVALID_REQUEST;
-    firstSteps.add(
-        mayArrive ? () -> send(useUp, reply -> cancel.run(), cancelIfItRan, isTaken) : cancel);
+    Completion<Reply> cancelIfItRan = EarlierAttempts.usedUp(() -> {}, cancel, this::failed);
+    firstSteps.add(mayArrive ? () -> send(useUp, cancelIfItRan) : cancel);
   }
 
   /** Sends all that was added at once, and closes the session after the last answer. */
@@ -79,10 +69,9 @@ final class SessionClosing {
         () -> new Request.CancelWait(session.id(), id),
         reply -> {
           for (Grant hold : ((Reply.WaitCancelled) reply).grants()) {
-            send(givingBack(hold, owner), released -> {}, refusal -> {});
+            send(givingBack(hold, owner), released -> {});
           }
-        },
-        refusal -> {});
+        });
   }
 
   private Supplier<Request> givingBack(Grant hold, String owner) {
@@ -93,36 +82,29 @@ final class SessionClosing {
     return () -> release;
   }
 
-  private void send(
-      Supplier<Request> request, Consumer<Reply> onReply, Consumer<CallFailure> onRefusal) {
-    send(request, onReply, onRefusal, doubtful -> false);
+  private void send(Supplier<Request> request, Consumer<Reply> onReply) {
+    send(request, Completion.of(onReply, this::failed));
   }
 
-  private void send(
-      Supplier<Request> request,
-      Consumer<Reply> onReply,
-      Consumer<CallFailure> onRefusal,
-      Predicate<CallFailure> isFinal) {
+  private void send(Supplier<Request> request, Completion<Reply> step) {
     unanswered++;
     submit(
         request,
-        new Completion<>() {
-          @Override
-          public void succeeded(Reply reply) {
-            onReply.accept(reply);
-            answered();
-          }
+        Completion.of(
+            reply -> {
+              step.succeeded(reply);
+              answered();
+            },
+            failure -> {
+              step.failed(failure);
+              answered();
+            }));
+  }
 
-          @Override
-          public void failed(CallFailure failure) {
-            if (failure.kind() == CallFailure.Kind.REFUSED || isFinal.test(failure)) {
-              onRefusal.accept(failure);
-            } else {
-              unsettled = failure;
-            }
-            answered();
-          }
-        });
+  private void failed(CallFailure failure) {
+    if (failure.kind() != CallFailure.Kind.REFUSED) {
+      unsettled = failure;
+    }
   }
 
   private void answered() {
