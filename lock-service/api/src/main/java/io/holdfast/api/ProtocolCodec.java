@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Messages to bytes and back: UTF-8 JSON, an object or an array of objects. Requests are read
@@ -169,6 +170,18 @@ public final class ProtocolCodec {
       return RequestJson.read(op, fields, false);
     } catch (IOException broken) {
       throw new ProtocolException(notJson(broken));
+    }
+  }
+
+  /** The message of an HTTP problem with this code; empty for any other body. */
+  public static Optional<String> problemDetail(byte[] body, ErrorCode code) {
+    try (JsonParser parser = JSON.createParser(body)) {
+      JsonFields fields = object(parser);
+      return code.wireName().equals(fields.optionalText("error", body.length))
+          ? Optional.of(fields.requiredText("detail", body.length))
+          : Optional.empty();
+    } catch (IOException | ProtocolException noProblem) {
+      return Optional.empty();
     }
   }
 

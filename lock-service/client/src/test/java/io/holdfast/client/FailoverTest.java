@@ -11,7 +11,6 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.ServerLimits;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -154,36 +153,25 @@ class FailoverTest {
     assertThat(acquiring.isCompletedExceptionally()).isEqualTo(!isOverloaded);
   }
 
-  /** As under TLS. Wrong settings end a handshake at once, and a paused peer never does. */
+  /** Wrong settings end a handshake at once, and a paused peer never does. */
   @ParameterizedTest
-  @CsvSource({"100, false", "8000, true", "60000, false"})
-  void aWaitOutlastsPeersThatCloseQueuedConnections(long closesAfterMillis, boolean outlasts) {
+  @CsvSource({"true, 100, 1", "true, 8000, 4", "true, 60000, 1", "false, 8000, 1"})
+  void onlyLateClosesUnderTlsExtendAWaitAndOnlyByThreeTimeouts(
+      boolean tls, long closesAfterMillis, int timeouts) {
+    script.usesTls = tls;
     script.answersGreetings = false;
     HoldfastClient patient = script.builder("a:1").requestTimeout(Duration.ofSeconds(10)).build();
+    long began = script.nowMillis();
     CompletableFuture<Lease> acquiring = patient.lock("x").acquireAsync();
-    List<Long> dialedAt = new ArrayList<>();
-    for (long millis = 0; millis < 30_000; millis += 100) {
-      while (dialedAt.size() < script.lines.size()) {
-        dialedAt.add(millis);
-      }
-      for (int i = 0; i < dialedAt.size(); i++) {
-        if (script.lines.get(i).open && millis - dialedAt.get(i) >= closesAfterMillis) {
-          script.lines.get(i).breakOff();
-        }
-      }
+    while (!acquiring.isDone() && script.nowMillis() - began < 100_000) {
+      List.copyOf(script.lines).stream()
+          .filter(it -> script.nowMillis() - it.openedMillis >= closesAfterMillis)
+          .forEach(Script.Line::breakOff);
       script.advanceMillis(100);
-      if (millis == 11_000) {
-        assertThat(acquiring.isCompletedExceptionally()).isEqualTo(!outlasts);
-      }
     }
 
-    script.answersGreetings = true;
-    script.acquireAnswer = granted("x", 1);
-    List.copyOf(script.lines).stream().filter(it -> it.open).forEach(it -> it.breakOff());
-    script.advanceMillis(5_000);
-
-    assertThat(acquiring).isDone();
-    assertThat(acquiring.isCompletedExceptionally()).isEqualTo(!outlasts);
+    assertThat((script.nowMillis() - began) / 10_000).isEqualTo(timeouts);
+    assertThatThrownBy(acquiring::join).hasCauseInstanceOf(UnavailableException.class);
   }
 
   @ParameterizedTest
@@ -204,14 +192,19 @@ class FailoverTest {
     assertThat(acquiring).isCompletedExceptionally();
   }
 
-  @Test
-  void aSessionThatIsRefusedForAFullDiskEndsTheWait() {
+  @ParameterizedTest
+  @ValueSource(classes = {Request.Hello.class, Request.OpenSession.class})
+  void aWaitLastsAsLongAsAPeerAnswersOverloaded(Class<? extends Request> refused) {
+    script.answersGreetings = refused != Request.Hello.class;
     script.answersSessions = false;
     CompletableFuture<Lease> acquiring = acquire();
-    Reply full = Reply.Failed.of(ErrorCode.OVERLOADED, "the disk is full");
-    script.line().answer(Request.OpenSession.class, full);
+    for (int second = 0; second < 100; second++) {
+      script.line().answer(refused, Reply.Failed.of(ErrorCode.OVERLOADED, "it is full"));
+      script.advanceMillis(1_000);
+    }
+    assertThat(acquiring).isNotDone();
 
-    script.advanceMillis(11_000);
+    script.advanceMillis(25_000);
 
     assertThat(acquiring).isCompletedExceptionally();
   }

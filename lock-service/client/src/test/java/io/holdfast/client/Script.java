@@ -65,6 +65,7 @@ final class Script implements Connector {
   Executor callbacks;
   int level = Limits.FEATURE_LEVEL;
   int enabledLevel;
+  boolean usesTls;
   boolean resolves = true;
   boolean answersGreetings = true;
   boolean answersSessions = true;
@@ -184,6 +185,11 @@ final class Script implements Connector {
           }
         });
     return line;
+  }
+
+  @Override
+  public boolean usesTls() {
+    return usesTls;
   }
 
   /** One connection as the peer sees it. */

@@ -67,6 +67,9 @@ public final class Acquisition {
   private static final long PAUSE_FIRST_NANOS = 200_000_000L;
   private static final long PAUSE_MAX_NANOS = 5_000_000_000L;
 
+  /** Retries after slow handshakes, which a proxy in front of a dead cluster causes too. */
+  private static final int SLOW_RETRIES_MAX = 3;
+
   /** After this time a wait for a lock that the same session holds may be a mistake. */
   private static final long LONG_WAIT_NANOS = 30_000_000_000L;
 
@@ -87,6 +90,7 @@ public final class Acquisition {
   private Cancellable timer = () -> {};
 
   private int failures;
+  private int slowRetries;
   private boolean ownHoldReported;
   private volatile @Nullable Skip skip;
 
@@ -175,7 +179,9 @@ public final class Acquisition {
     if (standsBy) {
       return failure.isTransient();
     }
-    return failure.kind() == CallFailure.Kind.UNAVAILABLE && client.link.isOverloaded();
+    return failure.kind() == CallFailure.Kind.UNAVAILABLE
+        && (client.link.isOverloaded()
+            || (client.link.mayBeOverloaded() && ++slowRetries <= SLOW_RETRIES_MAX));
   }
 
   private void pause(CallFailure failure) {

@@ -242,13 +242,18 @@ final class Connections implements Line.Owner {
   }
 
   @Override
-  public void overloaded(Line line) {
-    troubles.noteOverload(line.address, "new connections have to wait", runtime.nanoTime());
+  public void overloaded(Line line, String message) {
+    troubles.noteOverload(line.address, message, runtime.nanoTime());
     search.overloaded(now());
   }
 
-  /** Whether a peer has lacked capacity for a connection within the last request timeout. */
-  boolean isOverloaded() {
+  @Override
+  public void slowHandshake() {
+    search.overloaded(now());
+  }
+
+  /** Whether a handshake was slow or refused within the last request timeout. */
+  boolean mayBeOverloaded() {
     return search.isOverloaded(now());
   }
 

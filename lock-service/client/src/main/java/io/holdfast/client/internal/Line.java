@@ -49,8 +49,11 @@ final class Line implements Connector.Listener {
     /** An answer to a request sent on the line. */
     void answer(Line line, long id, Kind kind, Reply reply);
 
-    /** The peer had no capacity for the line, or only after a long time. */
-    void overloaded(Line line);
+    /** The peer has refused the line with the code {@code overloaded}. */
+    void overloaded(Line line, String message);
+
+    /** A handshake has taken as long as one in the queue of an overloaded peer. */
+    void slowHandshake();
 
     /** An event came. */
     void event(Line line, Event event);
@@ -83,6 +86,8 @@ final class Line implements Connector.Listener {
   private long ttlMillisMin = Limits.TTL_MILLIS_MIN;
   private long ttlMillisMax = Limits.TTL_MILLIS_MAX;
   private boolean greeted;
+  private boolean usesTls;
+  private boolean notAdmitted;
 
   /** Whether it goes to an address that the host's name once had, and may have lost. */
   boolean atFormerAddress;
@@ -101,6 +106,7 @@ final class Line implements Connector.Listener {
   void open(Connector connector) {
     handshakeTimeout =
         runtime.schedule(settings.handshakeTimeoutNanos(), () -> die(silence(), null));
+    usesTls = connector.usesTls();
     socket = connector.connect(address, this);
   }
 
@@ -116,7 +122,7 @@ final class Line implements Connector.Listener {
 
   @Override
   public void notAdmitted() {
-    owner.overloaded(this);
+    notAdmitted = true;
   }
 
   @Override
@@ -247,6 +253,10 @@ final class Line implements Connector.Listener {
       owner.answer(this, answer.id(), kindOf(answer.id()), answer.reply());
     } else if (answer.reply() instanceof Reply.Welcome welcome && answer.id() == HELLO_ID) {
       welcomed(welcome);
+    } else if (answer.reply() instanceof Reply.Failed failed
+        && failed.error() == ErrorCode.OVERLOADED) {
+      notAdmitted();
+      closed(failed.message());
     } else if (answer.reply() instanceof Reply.Failed failed) {
       boolean forGood =
           failed.error() == ErrorCode.UNAUTHORIZED || failed.error() == ErrorCode.FORBIDDEN;
@@ -266,7 +276,7 @@ final class Line implements Connector.Listener {
   private void welcomed(Reply.Welcome welcome) {
     stopTimer();
     if (wasQueued()) {
-      owner.overloaded(this);
+      owner.slowHandshake();
     }
     ready = true;
     level = welcome.level();
@@ -280,9 +290,12 @@ final class Line implements Connector.Listener {
 
   @Override
   public void closed(String reason) {
-    if (wasQueued()) {
-      owner.overloaded(this);
-      die("the cluster is overloaded or not answering: " + reason, null);
+    if (notAdmitted) {
+      owner.overloaded(this, reason);
+      die(Troubles.OVERLOADED + reason, null);
+    } else if (usesTls && wasQueued()) {
+      owner.slowHandshake();
+      die("the cluster may be overloaded or down: " + reason, null);
     } else {
       die(reason, null);
     }

@@ -65,7 +65,7 @@ final class Link implements Connections.User, OpenCalls.Carrier {
     this.settings = settings;
     this.listener = listener;
     this.owner = owner;
-    this.troubles = new Troubles(listener);
+    this.troubles = new Troubles(listener, settings.requestTimeoutNanos());
     this.certificateRefusals = new CertificateRefusals(settings.endpoints());
     this.calls = new OpenCalls(runtime, settings, this);
     this.connections = new Connections(runtime, connector, settings, troubles, this);
@@ -95,7 +95,11 @@ final class Link implements Connections.User, OpenCalls.Carrier {
   }
 
   boolean isOverloaded() {
-    return connections.isOverloaded();
+    return troubles.isOverloaded(runtime.nanoTime());
+  }
+
+  boolean mayBeOverloaded() {
+    return connections.mayBeOverloaded();
   }
 
   /** Why no peer serves, in brackets after a space; empty if one does. */

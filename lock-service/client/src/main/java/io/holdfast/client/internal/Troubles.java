@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers why no peer serves: the last error of each address, for messages of exceptions and for
- * the log.
+ * the log. It also remembers whether a peer has answered {@code overloaded}.
  */
 final class Troubles {
   /** At most this many addresses are named. */
@@ -18,21 +18,22 @@ final class Troubles {
   private static final long FIRST_WORD_NANOS = 1_000_000_000L;
   private static final long NEXT_WORD_NANOS = 60_000_000_000L;
 
-  /** Longer than the pause between two attempts of a call. */
-  private static final long OVERLOAD_NANOS = 3_000_000_000L;
+  static final String OVERLOADED = "overloaded: ";
 
   private record Trouble(String reason, int times) {}
 
   private final Map<String, Trouble> byAddress = new LinkedHashMap<>();
   private final CoreListener listener;
+  private final long overloadLastsNanos;
   private long tellAtNanos;
 
-  /** The last sign of overload. It outlasts service, because keep-alives are served first. */
+  /** The last such refusal. It outlasts service, because keep-alives are served first. */
   private @Nullable String overload;
 
   private long overloadNanos;
 
-  Troubles(CoreListener listener) {
+  Troubles(CoreListener listener, long overloadLastsNanos) {
+    this.overloadLastsNanos = overloadLastsNanos;
     this.listener = listener;
   }
 
@@ -40,7 +41,7 @@ final class Troubles {
   void answered(String address, Reply reply, boolean served, boolean inUse, long nowNanos) {
     if (served
         || (inUse && !(reply instanceof Reply.Failed || reply instanceof Reply.ClusterState))) {
-      end();
+      byAddress.clear();
     } else if (reply instanceof Reply.Failed failed && failed.error() == ErrorCode.OVERLOADED) {
       noteOverload(address, failed.message(), nowNanos);
     } else if (reply instanceof Reply.Failed failed && failed.error().retryable()) {
@@ -48,9 +49,13 @@ final class Troubles {
     }
   }
 
-  void noteOverload(String address, String sign, long nowNanos) {
-    overload = address + ": overloaded: " + sign;
+  void noteOverload(String address, String message, long nowNanos) {
+    overload = address + ": " + OVERLOADED + message;
     overloadNanos = nowNanos;
+  }
+
+  boolean isOverloaded(long nowNanos) {
+    return overload != null && nowNanos - overloadNanos < overloadLastsNanos;
   }
 
   /** Notes a state, which counts once however often it is seen. */
@@ -81,16 +86,10 @@ final class Troubles {
     }
   }
 
-  private void end() {
-    if (!byAddress.isEmpty()) {
-      byAddress.clear();
-    }
-  }
-
   /** The errors in brackets, with a space before them; empty if there are none. */
   String inBrackets(long nowNanos) {
     String errors = describe();
-    if (overload != null && nowNanos - overloadNanos <= OVERLOAD_NANOS) {
+    if (overload != null && isOverloaded(nowNanos) && !errors.contains(overload)) {
       errors = errors.isEmpty() ? overload : overload + "; " + errors;
     }
     return errors.isEmpty() ? "" : " (" + errors + ")";

@@ -20,7 +20,7 @@ public interface Connector {
    */
   default void expect(List<String> addresses) {}
 
-  /** Whether connections use TLS. The client does not depend on it. */
+  /** Whether connections use TLS, under which an overloaded peer closes them without a response. */
   default boolean usesTls() {
     return false;
   }
@@ -48,7 +48,7 @@ public interface Connector {
     /** Either side has refused the other's certificate; {@link #closed} follows. */
     default void certificateRefused() {}
 
-    /** The peer has no capacity for a new connection; {@link #closed} follows. */
+    /** The peer has answered {@code overloaded}; {@link #closed} follows with its message. */
     default void notAdmitted() {}
 
     /** Requests may be sent from now on. */

@@ -276,6 +276,8 @@ final class NioConnection implements Connector.Connection {
       listener.certificateRefused();
     } else if (!closed && broken instanceof UpgradeResponse.NotAdmitted) {
       listener.notAdmitted();
+      fail(String.valueOf(broken.getMessage()));
+      return;
     }
     fail(prefix + broken.getMessage());
   }

@@ -50,6 +50,11 @@ public final class NioConnector implements Connector {
     names.expect(addresses.stream().map(NioConnector::host).collect(Collectors.toSet()));
   }
 
+  @Override
+  public boolean usesTls() {
+    return tls != null;
+  }
+
   private static String host(String address) {
     String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
     return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;

@@ -294,7 +294,7 @@ class NioTransportTest {
       runtime.execute(() -> new NioConnector(runtime, null).connect(peer.address(), listener));
 
       assertThat(calls.poll(30, TimeUnit.SECONDS)).isEqualTo("not admitted");
-      assertThat(calls.poll(30, TimeUnit.SECONDS)).contains("the cluster is overloaded");
+      assertThat(calls.poll(30, TimeUnit.SECONDS)).isEqualTo("the peer admits no new connection");
     } finally {
       runtime.close();
     }
