@@ -105,7 +105,7 @@ class ConvergenceTest {
     assertFails(last, LimitExceededException.class);
     assertThat(lease.releaseAsync()).isNotDone();
     waiting.cancel(false);
-    for (int at = 0; script.line().all(Request.CancelWait.class).isEmpty(); ) {
+    for (int at = 0; released().isEmpty(); ) {
       for (int end = script.line().received.size(); at < end; at++) {
         if (script.line().received.get(at).request() instanceof Request.Publish) {
           script.line().answer(script.line().received.get(at), new Reply.Published("x"));
@@ -113,6 +113,7 @@ class ConvergenceTest {
       }
       assertThat(at < script.line().received.size()).as("more requests follow").isTrue();
     }
+    assertThat(script.line().all(Request.CancelWait.class)).hasSize(1);
     assertThat(released()).containsExactly(4L);
   }
 

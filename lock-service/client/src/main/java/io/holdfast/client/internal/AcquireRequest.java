@@ -135,7 +135,7 @@ final class AcquireRequest implements Completion<Reply> {
 
   void send() {
     session.waits().add(sequence, this);
-    session.sequence().send(this::request, Call.NO_DEADLINE, true, this);
+    session.sequence().sendAcquire(this::request, this);
   }
 
   private Request request(RequestId id, long acknowledgedBelow) {
@@ -510,7 +510,7 @@ final class AcquireRequest implements Completion<Reply> {
                 lookForGrants();
               }
             });
-    requests.send((id, below) -> cancel, Call.NO_DEADLINE, true, response).insist();
+    requests.sendIdempotent(cancel, response).insist();
   }
 
   private void cancelled(Reply.WaitCancelled found) {

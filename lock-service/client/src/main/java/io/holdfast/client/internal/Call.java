@@ -48,6 +48,12 @@ final class Call {
 
   @Nullable Cancellable retry;
 
+  /** Whether the {@link RequestWindow} does not allow its first attempt yet. */
+  boolean heldBack;
+
+  /** Runs at every response, also at one that is not final. */
+  Runnable onResponse = () -> {};
+
   /**
    * @param request makes the request anew for each attempt
    * @param effect whether the request may change something, so that without an answer the outcome

@@ -44,7 +44,8 @@ final class HoldCheck {
     }
     Grant hold = holds.next();
     Request check = new Request.Check(hold.lock(), hold.token(), false);
-    session.sequence().send((id, below) -> check, Call.NO_DEADLINE, true, new Checked(hold));
+    Completion<Reply> response = Completion.of(reply -> checked(hold, reply), why -> failed(hold));
+    session.sequence().sendIdempotent(check, response);
   }
 
   /** Asks for no further hold, and never calls {@code onDone}. */
@@ -52,26 +53,16 @@ final class HoldCheck {
     stopped = true;
   }
 
-  private final class Checked implements Completion<Reply> {
-    private final Grant hold;
-
-    Checked(Grant hold) {
-      this.hold = hold;
+  private void checked(Grant hold, Reply reply) {
+    if (!(reply instanceof Reply.Checked checked && checked.current())) {
+      onEnded.accept(hold);
     }
+    run();
+  }
 
-    @Override
-    public void succeeded(Reply reply) {
-      if (!(reply instanceof Reply.Checked checked && checked.current())) {
-        onEnded.accept(hold);
-      }
-      run();
-    }
-
-    @Override
-    public void failed(CallFailure failure) {
-      unchecked.add(hold);
-      // In a task of its own, because the refusal may have come from inside run().
-      session.schedule(0, HoldCheck.this::run);
-    }
+  private void failed(Grant hold) {
+    unchecked.add(hold);
+    // In a task of its own, because the refusal may have come from inside run().
+    session.schedule(0, this::run);
   }
 }

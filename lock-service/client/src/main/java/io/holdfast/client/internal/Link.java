@@ -129,6 +129,10 @@ final class Link implements Connections.User, OpenCalls.Carrier {
     calls.repeat(call);
   }
 
+  void sendHeldBack(Call call) {
+    calls.sendHeldBack(call);
+  }
+
   /** Whether a call is still on its way. */
   boolean isOpen(Call call) {
     return calls.isOpen(call);

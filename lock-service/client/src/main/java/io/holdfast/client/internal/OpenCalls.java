@@ -78,13 +78,26 @@ final class OpenCalls {
       return;
     }
     open.add(call);
+    if (!call.heldBack) {
+      sendInTurn(call);
+    }
+    sweepIfNeeded();
+  }
+
+  void sendHeldBack(Call call) {
+    call.heldBack = false;
+    if (open.contains(call)) {
+      sendInTurn(call);
+    }
+  }
+
+  private void sendInTurn(Call call) {
     Line line = unsent.isEmpty() ? lineWithRoom() : null;
     if (line == null) {
       unsent.add(call);
     } else {
       send(line, call);
     }
-    sweepIfNeeded();
   }
 
   /** The holds, waits and sessions that such requests end are bounded themselves. */
@@ -142,7 +155,9 @@ final class OpenCalls {
     unsent.clear();
     for (Call call : open) {
       call.cancelRetry();
-      unsent.add(call);
+      if (!call.heldBack) {
+        unsent.add(call);
+      }
     }
     pump();
   }
@@ -218,6 +233,7 @@ final class OpenCalls {
     }
     call.wireId = 0;
     conclude(call, reply);
+    call.onResponse.run();
   }
 
   private void conclude(Call call, Reply reply) {

@@ -180,31 +180,19 @@ final class Reconciler {
     }
     String lock = locks.get(0);
     Runnable next = () -> releaseHoldsOf(owner, request, locks.subList(1, locks.size()), done);
-    session
-        .sequence()
-        .send(
-            (id, below) -> new Request.GetLock(lock, false),
-            Call.NO_DEADLINE,
-            true,
-            new Completion<>() {
-              @Override
-              public void succeeded(Reply reply) {
-                for (Holder holder : session.holdersIn(reply)) {
-                  Grant hold = new Grant(lock, holder.token().value());
-                  if (HoldNames.isNameOf(holder.owner(), owner, request)
-                      && !session.leases().has(hold)) {
-                    releaseLeftover(hold, holder.owner(), next);
-                    return;
-                  }
-                }
-                next.run();
-              }
-
-              /** A principal may have the permission to acquire a lock but not to read it. */
-              @Override
-              public void failed(CallFailure failure) {
-                done.accept(false);
-              }
-            });
+    Consumer<Reply> release =
+        reply -> {
+          for (Holder holder : session.holdersIn(reply)) {
+            Grant hold = new Grant(lock, holder.token().value());
+            if (HoldNames.isNameOf(holder.owner(), owner, request) && !session.leases().has(hold)) {
+              releaseLeftover(hold, holder.owner(), next);
+              return;
+            }
+          }
+          next.run();
+        };
+    // A principal may have the permission to acquire a lock but not to read it.
+    Completion<Reply> response = Completion.of(release, failure -> done.accept(false));
+    session.sequence().sendIdempotent(new Request.GetLock(lock, false), response);
   }
 }

@@ -20,6 +20,7 @@ final class RequestSequence {
   private final Map<Long, String> leftoverOf = new LinkedHashMap<>();
 
   private final Map<String, Integer> leftoversBy = new LinkedHashMap<>();
+  private final RequestWindow window;
   private long last;
 
   /**
@@ -28,6 +29,7 @@ final class RequestSequence {
   RequestSequence(ClientRuntime runtime, Link link, Consumer<CallFailure> sessionLost) {
     this.runtime = runtime;
     this.link = link;
+    this.window = new RequestWindow(link);
     this.sessionLost = sessionLost;
   }
 
@@ -52,25 +54,44 @@ final class RequestSequence {
   }
 
   /**
-   * Sends a request.
+   * Sends a request whose response the service remembers, once the window allows it.
    *
    * @param timeoutNanos how long the caller waits, or {@link Call#NO_DEADLINE}
    * @param lasting whether it goes on after the caller's time is over
    */
-  Call send(Template request, long timeoutNanos, boolean lasting, Completion<Reply> completion) {
-    long sequence = ++last;
-    Call call =
-        new Call(
-            () -> request.make(RequestId.of(sequence), acknowledgedBelow(sequence)),
-            true,
-            runtime.nanoTime(),
-            timeoutNanos,
-            new Settling(sequence, completion));
-    if (lasting) {
-      call.lasting();
-    }
+  void send(Template request, long timeoutNanos, boolean lasting, Completion<Reply> completion) {
+    Call call = nextCall(request, timeoutNanos, completion);
+    window.add(last, call);
+    submit(last, lasting ? call.lasting() : call);
+  }
+
+  /**
+   * An acquire may be queued or refused until a later request has released a lock, so it leaves the
+   * window with its first response. It can recover from an evicted one.
+   */
+  void sendAcquire(Template request, Completion<Reply> completion) {
+    Call call = nextCall(request, Call.NO_DEADLINE, completion).lasting();
+    long sequence = last;
+    call.onResponse = () -> window.remove(sequence);
+    window.add(sequence, call);
     submit(sequence, call);
+  }
+
+  /** Sends a request that needs no id, and so no place in the window, until it is answered. */
+  Call sendIdempotent(Request request, Completion<Reply> completion) {
+    Call call = nextCall((id, below) -> request, Call.NO_DEADLINE, completion).lasting();
+    submit(last, call);
     return call;
+  }
+
+  private Call nextCall(Template request, long timeoutNanos, Completion<Reply> completion) {
+    long sequence = ++last;
+    return new Call(
+        () -> request.make(RequestId.of(sequence), acknowledgedBelow(sequence)),
+        true,
+        runtime.nanoTime(),
+        timeoutNanos,
+        new Settling(sequence, completion));
   }
 
   private void submit(long sequence, Call call) {
@@ -80,6 +101,7 @@ final class RequestSequence {
 
   private @Nullable Call remove(long sequence) {
     countLeftover(leftoverOf.remove(sequence), -1);
+    window.remove(sequence);
     return open.remove(sequence);
   }
 
@@ -144,6 +166,7 @@ final class RequestSequence {
         Consumer<Call> inItsPlace = next -> submit(sequence, next);
         new EarlierAttempts(call, RequestId.of(sequence), failure.asFinal(), inItsPlace, this)
             .settle();
+        window.remove(sequence); // That search lasts for as long as the credentials are refused.
         return;
       }
       if (call == null || !link.isOpen(call)) {
@@ -181,6 +204,7 @@ final class RequestSequence {
 
   /** Removes each one after its call, so that a second call goes on where the first one failed. */
   void failAll(CallFailure failure) {
+    window.clear();
     while (!open.isEmpty()) {
       Map.Entry<Long, Call> first = open.entrySet().iterator().next();
       link.forget(first.getValue());

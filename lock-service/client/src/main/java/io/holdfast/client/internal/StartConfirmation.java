@@ -35,7 +35,7 @@ final class StartConfirmation implements Completion<Reply> {
     }
     sequence = session.sequence().next();
     Request start = new Request.Start(session.id(), hold.lock(), hold.token());
-    session.sequence().send((id, below) -> start, Call.NO_DEADLINE, true, this);
+    session.sequence().sendIdempotent(start, this);
   }
 
   /** Ends without the answer, so that a stopping JVM gives the period back before it exits. */
