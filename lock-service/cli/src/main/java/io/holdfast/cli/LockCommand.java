@@ -56,7 +56,7 @@ import picocli.CommandLine.Spec;
           + " A host that waits is a standby: it runs the command if the holder fails or dies. The command"
           + " receives the beginning of its period in HOLDFAST_PERIOD, with the offset of --zone, and"
           + " the number of its attempt in HOLDFAST_ATTEMPT. Processes that it leaves behind may finish"
-          + " under the lock for --grace, or for 10s if that is forever."
+          + " under the lock for --children-wait, or for at most --grace if it has failed."
           + " Those that remain are terminated and named, and the command's"
           + " exit code still decides the outcome. See docs/periods.md.",
       "",
@@ -101,6 +101,14 @@ final class LockCommand implements Callable<Integer> {
       description = "Apply --keep-for also if the command fails or is terminated.")
   private boolean keepAfterFailure;
 
+  @Option(
+      names = "--children-wait",
+      paramLabel = "DURATION",
+      description =
+          "How long processes that the command leaves behind may run on under the lock (default:"
+              + " 0s; with a period --grace, or 10s if that is forever).")
+  private Duration childrenWait = Duration.ZERO;
+
   @Mixin private JobExitCodes exitCodes;
   @ArgGroup private LockMode mode = new LockMode();
 
@@ -112,7 +120,9 @@ final class LockCommand implements Callable<Integer> {
     if (period.isPresent()) {
       ClientLogLines.show(true);
     }
-    Duration childrenWait = period.isPresent() ? childrenWait(runner.grace()) : Duration.ZERO;
+    if (period.isPresent() && !isGiven("--children-wait")) {
+      childrenWait = childrenWait(runner.grace());
+    }
     // Scripts rely on this command to terminate their helpers, so that is no failure here.
     JobAttempt.Rules rules = new JobAttempt.Rules(childrenWait, false, keepFor, keepAfterFailure);
     return runner.inSession(

@@ -229,6 +229,7 @@ class OnceTest {
     "once --every=1h --children-wait=100ms, setsid, 0,  succeeded",
     "once --every=1h --children-wait=1h --max-hold=1s, env, 76, failed",
     "lock --every=1h --grace=100ms,         env,    0,  succeeded",
+    "lock --every=1h --grace=1h --children-wait=100ms, env, 0, succeeded",
     "lock --grace=1h,                       env,    0,  ''"
   })
   void childrenThatOutlastTheLimitAreNamed(
