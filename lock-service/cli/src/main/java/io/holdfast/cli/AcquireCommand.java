@@ -142,6 +142,12 @@ final class AcquireCommand implements Callable<Integer> {
       admin.keepAlive(session);
     } catch (Problem stillHeldUntilItsTtl) {
       // If the session has ended, the acquire itself reports it.
+    } catch (RuntimeException unexpected) {
+      // An exception would cancel all later keep-alives.
+      spec.commandLine()
+          .getErr()
+          .println(
+              "holdfast: warning: a keep-alive of session " + session + " failed: " + unexpected);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
