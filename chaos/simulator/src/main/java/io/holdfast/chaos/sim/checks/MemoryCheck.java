@@ -24,7 +24,10 @@ public final class MemoryCheck {
   /** Well above what the few clients of a run need, and below what a leak reaches in seconds. */
   private static final long ELEMENTS_MAX = 200;
 
-  /** Requests pile up until they time out, when there is no leader or after a pause. */
+  /**
+   * Requests pile up until they time out, when there is no leader or after a pause. So do appends
+   * to a silent peer, up to {@code inflightMessagesMax}.
+   */
   private static final long REQUESTS_MAX = 2_000;
 
   private static final Set<String> OF_REQUESTS =
@@ -36,7 +39,8 @@ public final class MemoryCheck {
           "Mailbox",
           "PendingCalls",
           "ReadIndexTracker",
-          "Requests");
+          "Requests",
+          "SendWindow");
 
   private static final Set<String> PACKAGES =
       Set.of(
