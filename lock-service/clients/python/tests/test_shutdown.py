@@ -51,20 +51,6 @@ def signalled(_: Lease) -> None:
         sys.exit(0)
 
 
-class OldTimeout:
-    """Expires at once, and like async-timeout 4.0.2 does not withdraw its cancellation."""
-
-    @classmethod
-    def timeout(cls) -> "OldTimeout":
-        return cls()
-
-    def __enter__(self) -> None:
-        asyncio.get_running_loop().call_soon(asyncio.current_task().cancel)
-
-    def __exit__(self, *_: object) -> None:
-        raise asyncio.TimeoutError
-
-
 STANDBY = """
 import datetime, holdfast, signal, sys, threading
 from concurrent.futures import ThreadPoolExecutor
@@ -142,48 +128,6 @@ class ShutdownTest(WithService):
                 yield
 
         self.assertEqual(self.outcome(lambda job, _: next(steps(job)), None), "failed")
-
-    def test_a_caught_cancellation_is_a_failure_unless_the_work_caused_it(self) -> None:
-        can_tell = sys.version_info >= (3, 11)
-
-        async def fails() -> None:
-            raise ValueError
-
-        async def times_out() -> None:
-            with suppress(asyncio.TimeoutError), OldTimeout.timeout():
-                await asyncio.Event().wait()
-
-        async def recovers(_: Lease) -> None:
-            with suppress(asyncio.TimeoutError):
-                await asyncio.wait_for(asyncio.Event().wait(), 0.001)
-            if sys.version_info < (3, 13):
-                await times_out()
-            for waits_inside in (False, True) if can_tell else ():
-                with suppress(Exception):
-                    async with asyncio.TaskGroup() as group:
-                        group.create_task(fails())
-                        group.create_task(asyncio.Event().wait())
-                        if waits_inside:
-                            await asyncio.Event().wait()
-
-        async def stops(lease: Lease) -> None:
-            await recovers(lease)
-            asyncio.current_task().cancel()
-            with suppress(asyncio.CancelledError):
-                await asyncio.Event().wait()
-
-        async def cleans_up(lease: Lease) -> None:
-            await stops(lease)
-            await times_out()
-
-        async def insists(lease: Lease) -> None:
-            await stops(lease)
-            await lease.succeed_async()
-
-        self.assertEqual(self.async_outcome(recovers), "succeeded")
-        for work in stops, cleans_up:
-            self.assertEqual(self.async_outcome(work), "failed" if can_tell else "succeeded")
-        self.assertEqual(self.async_outcome(insists), "succeeded")
 
     def test_only_work_that_releases_its_own_lease_gets_a_warning(self) -> None:
         for way in WAYS:

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from types import FrameType
 from typing import Generic, TypeVar
 
-from ._frames import Frame, stack_from
+from ._frames import KNOWS_BYTECODE, Frame, stack_from
 from ._threads import Process, log, running_task
 
 T = TypeVar("T")
@@ -30,6 +30,8 @@ class Place:
         """The places at which the block that ends here may have begun."""
         if own := self._of_same_caller(places):
             return [own]
+        if not KNOWS_BYTECODE:
+            return places
         places = [it for it in places if not it.is_ended_by_its_caller()] or places
         running = {it.frame: it for it in self.calls}
         places = [it for it in places if it._is_enclosed(running)] or places

@@ -1,4 +1,7 @@
-"""All that the client reads from the interpreter's stack and bytecode."""
+"""All that the client reads from the interpreter's stack and bytecode.
+
+It is closed to further cases: see docs/decisions.
+"""
 
 import asyncio
 import dis
@@ -6,10 +9,10 @@ import inspect
 import signal
 import sys
 from bisect import bisect_right
-from contextlib import AsyncExitStack, ExitStack
+from contextlib import AsyncExitStack, ExitStack, suppress
 from functools import lru_cache
 from types import CodeType, FrameType
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 _ENTER_CONTEXT = ExitStack.enter_context.__code__
 _ENTER_ASYNC_CONTEXT = AsyncExitStack.enter_async_context.__code__
@@ -86,16 +89,24 @@ def executor_future(frame: FrameType | None) -> object:
     return getattr(frame.f_locals.get("self"), "future", None) if frame else None
 
 
+def is_loop_callback(frame: FrameType) -> bool:
+    """Whether an event loop made this call outside of any task."""
+    callback = getattr(_handle_of(frame), "_callback", None)
+    return callback is not None and not asyncio.isfuture(getattr(callback, "__self__", None))
+
+
+def _handle_of(frame: FrameType) -> Any:
+    return frame.f_locals.get("self") if frame.f_code is asyncio.Handle._run.__code__ else None
+
+
 def is_signal_handler(frame: FrameType) -> bool:
     """Whether a signal made this call. The application may also call its handler, or replace it.
 
-    The interpreter passes a handler the frame that it has interrupted. An event loop calls it
-    outside of any task.
+    The interpreter passes a handler the frame that it has interrupted.
     """
+    if handle := _handle_of(frame):
+        return handle in getattr(handle._loop, "_signal_handlers", {}).values()
     code, (names, rest, _, values) = frame.f_code, inspect.getargvalues(frame)
-    if code is asyncio.Handle._run.__code__:
-        callback = getattr(values.get("self"), "_callback", None)
-        return not asyncio.isfuture(getattr(callback, "__self__", None))
     if (frame.f_globals.get("__name__"), code.co_name) == ("gevent.hub", "handle"):
         return True  # that of gevent.signal_handler
     further = values.get(rest or "")
@@ -133,7 +144,11 @@ class Instruction(NamedTuple):
 
 @lru_cache(maxsize=1024)
 def instructions(code: CodeType) -> list[Instruction]:
-    """The instructions without their prefixes."""
+    """The instructions without their prefixes; none if the bytecode is unknown."""
+    return _decode(code) if KNOWS_BYTECODE else []
+
+
+def _decode(code: CodeType) -> list[Instruction]:
     found: list[Instruction] = []
     entering, offsets = False, []
     for it in dis.get_instructions(code):
@@ -147,5 +162,16 @@ def instructions(code: CodeType) -> list[Instruction]:
 
 def _instruction_at(code: CodeType, offset: int) -> Instruction:
     """A running call's offset may be that of a prefix, or of an inline cache."""
-    found = instructions(code)
+    found = instructions(code) or [Instruction(offset, "", None, False)]
     return found[bisect_right(found, offset, key=lambda it: it.offset) - 1]
+
+
+def _knows_bytecode() -> bool:
+    """Whether this function's own code has the instructions that the client expects of it."""
+    with suppress(Exception):
+        names = {it.name for it in _decode(_knows_bytecode.__code__)}
+        return all(names & it for it in (_WITH, {"STORE_DEREF"}, {"RETURN_VALUE"}))
+    return False
+
+
+KNOWS_BYTECODE = _knows_bytecode()

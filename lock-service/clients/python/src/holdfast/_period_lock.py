@@ -191,10 +191,10 @@ def _millis(name: str, length: float | timedelta, least: float, most: float) -> 
 
 
 async def _finish(cover: Cover, work: Awaitable[T]) -> T:
-    """Work that catches the cancellation of its task, and returns, has failed all the same."""
-    cancellations = Cancellations()
-    value = await cancellations.watch(work)
-    if cancellations.is_pending() and cover.lease.is_valid():
+    """Work that catches a cancellation from outside, and returns, has failed all the same."""
+    with Cancellations() as cancellations:
+        value = await work
+    if cancellations.came_from_outside() and cover.lease.is_valid():
         cover.function_failed = True
         log.warning(
             "the work of %s has returned after a cancellation, which records a failure; if it"

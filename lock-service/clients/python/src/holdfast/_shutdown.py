@@ -3,16 +3,18 @@
 import asyncio
 import sys
 import threading
-import types
-from collections.abc import Awaitable, Generator
+from collections.abc import Callable
+from contextlib import ExitStack, suppress
+from contextvars import ContextVar
 from functools import partial
 from traceback import walk_tb
-from typing import Any, TypeVar, cast
+from types import FrameType
+from typing import Any
 
-from ._frames import Frame, is_signal_handler, stack_from
+from ._frames import KNOWS_BYTECODE, Frame, is_loop_callback, is_signal_handler, stack_from
 from ._threads import Process
 
-T = TypeVar("T")
+_works: ContextVar[tuple["Cancellations", ...]] = ContextVar("holdfast-works", default=())
 
 LOOK_SECONDS = 0.1
 
@@ -25,60 +27,50 @@ def is_interruption(error: object) -> bool:
     if Process.exiting or isinstance(handled, KeyboardInterrupt | asyncio.CancelledError):
         return True
     frames = [it for each in (error, handled) if each for it, _ in walk_tb(each.__traceback__)]
-    return any(map(is_signal_handler, frames))
+    return any(is_signal_handler(it) or is_loop_callback(it) for it in frames)
 
 
-class Cancellations:
-    """Finds a cancellation of the running task that the work has caught. Needs Python 3.11."""
+class Cancellations(ExitStack):
+    """Around work: tells its own cancellations of the task from all others. Needs Python 3.11.
+
+    The work's timers, callbacks and tasks inherit its context, so a call of `cancel` or `uncancel`
+    in that context is its own. A task of its own would separate the work from its caller's
+    context variables, cancel scopes and task-owned locks.
+    """
 
     def __init__(self) -> None:
-        self._count = getattr(asyncio.current_task(), "cancelling", lambda: 0)
-        self._earlier = self._count()
-        self._thrown: list[BaseException | None] = []
-        """For each cancellation that is not withdrawn, the exception that the work got."""
+        super().__init__()
+        task: Any = asyncio.current_task()
+        self._count: Callable[[], int] = lambda: 0
+        self._callers = _running_frames()
+        self.callback(self._callers.clear)
+        self.callback(_works.reset, _works.set((*_works.get(), self)))
+        with suppress(AttributeError):  # With such a task, no cancellation counts.
+            for name in "uncancel", "cancel":
+                method = getattr(task, name)
+                setattr(task, name, partial(self._counting, method))
+                if getattr(method, "__self__", None) is task:
+                    self.callback(delattr, task, name)
+                else:  # A job around this one has replaced it.
+                    self.callback(setattr, task, name, method)
+            self._count = task.cancelling
+        self._earlier, self._own = self._count(), 0
 
-    def is_pending(self) -> bool:
-        """Those of the work's own timeouts and task groups do not count."""
-        return bool(self._count() > self._earlier + sum(map(_is_own, self._thrown)))
+    def came_from_outside(self) -> bool:
+        """One that the work has withdrawn with `uncancel` does not count."""
+        return self._count() > self._earlier + max(0, self._own)
 
-    def watch(self, work: Awaitable[T]) -> Awaitable[T]:
-        """Before Python 3.13, task groups and libraries may not withdraw their cancellations."""
-        is_affected = sys.version_info[:2] in ((3, 11), (3, 12))
-        return cast(Awaitable[T], self._stepping(work)) if is_affected else work
-
-    @types.coroutine
-    def _stepping(self, work: Awaitable[T]) -> Generator[Any, Any, T]:
-        async def awaiting() -> T:
-            return await work
-
-        steps = awaiting()
-        step = partial(steps.send, None)
-        while True:
-            try:
-                awaited = step()
-            except StopIteration as stop:
-                result: T = stop.value
-                return result
-            finally:
-                del self._thrown[self._count() - self._earlier :]
-            thrown = None
-            try:
-                step = partial(steps.send, (yield awaited))
-            except BaseException as error:
-                step, thrown = partial(steps.throw, error), error
-            self._thrown += [thrown] * (self._count() - self._earlier - len(self._thrown))
+    def _counting(self, call: Callable[..., object], /, *given: object, **named: object) -> object:
+        before, result = self._count(), call(*given, **named)
+        # A signal handler runs in the context that it interrupts, or that has installed it.
+        frames = _running_frames() - self._callers
+        if self in _works.get() and not any(map(is_signal_handler, frames)):
+            self._own += self._count() - before
+        return result
 
 
-def _is_own(cancellation: BaseException | None) -> bool:
-    """Whether a timeout or a task group absorbed it, judged by the last frame that it reached."""
-    if cancellation is None or cancellation.__traceback__ is None:
-        return False
-    frame = cancellation.__traceback__.tb_frame
-    if frame.f_globals.get("__name__", "").startswith(("asyncio.taskgroups", "aiohttp.")):
-        return True
-    names = set(frame.f_code.co_names)  # That of async-timeout ends in its caller's frame.
-    has_timeout = not names.isdisjoint(("timeout", "timeout_at"))
-    return has_timeout and names.isdisjoint(("CancelledError", "BaseException"))
+def _running_frames() -> set[FrameType]:
+    return {it.frame for it in stack_from(sys._getframe(1).f_back)}
 
 
 class MainThread:
@@ -95,7 +87,7 @@ class MainThread:
         """Ask every LOOK_SECONDS."""
         calls = stack_from(sys._current_frames().get(threading.main_thread().ident or 0))
         if getattr(threading, "_SHUTTING_DOWN", False):
-            calls = self._calls
+            calls = self._calls if KNOWS_BYTECODE else []
             return bool(calls) and not (calls[0].has_returned() or calls[-1].has_returned())
         self._calls = calls
         return False
