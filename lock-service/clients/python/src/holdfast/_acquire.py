@@ -173,7 +173,7 @@ class Acquisition:
         return not hold.outcome
 
     def _give_back(self, grant: Grant) -> None:
-        self._session.holds.give_back_unseen(grant, self._terms.has_period)
+        self._session.holds.give_back(grant, None, "given-back" if self._terms.has_period else None)
 
     async def _ask(self, deadline: float) -> Message | None:
         reply = await self._wait(deadline)

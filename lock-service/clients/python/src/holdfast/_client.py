@@ -12,13 +12,14 @@ from typing import Any, TypeVar
 from . import _arguments, _reads, _switches
 from ._acquire import Terms
 from ._connection import Message
+from ._connections import Settings
 from ._credentials import Credentials, Path, with_environment
 from ._cycles import Detection
 from ._engine import Engine
 from ._errors import ClientClosedError
 from ._holds import Keep
 from ._leader import LeaderLoop
-from ._link import Link, Settings
+from ._link import Link
 from ._lock import Lock, LockGroup
 from ._loop import Job
 from ._names import Names

@@ -7,11 +7,14 @@ from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import Any, Protocol, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from ._credentials import Credentials
 from ._loop import now_nanos
 from ._peer_connection import Kind, PeerConnection
+
+if TYPE_CHECKING:
+    from ._connections import Connections
 
 Message = dict[str, Any]
 
@@ -44,33 +47,11 @@ class Watch:
     observers: int = 0
 
 
-class Owner(Protocol):
-    """Learns at once what happens on a connection."""
-
-    def welcomed(self, connection: "Connection") -> None: ...
-
-    def overloaded(self, connection: "Connection") -> None:
-        """The peer had no capacity for the connection, or only after a long time."""
-
-    def asked(self, connection: "Connection") -> None:
-        """A request other than a handshake or a probe was sent."""
-
-    def answered(self, connection: "Connection", kind: Kind, reply: Message) -> None: ...
-
-    def event(self, connection: "Connection", event: Message) -> None: ...
-
-    def ended(self, connection: "Connection", why: str, refusal: Message | None) -> None:
-        """`refusal` is the peer's answer if it has refused the client's credentials."""
-
-
 class Connection(asyncio.Protocol):
     def __init__(
-        self,
-        state: PeerConnection,
-        credentials: Credentials,
-        owner: Owner,
-        handshake_timeout: float,
+        self, state: PeerConnection, credentials: Credentials, owner: "Connections", timeout: float
     ) -> None:
+        """The owner learns at once what happens. `timeout` is that of the handshake."""
         self._loop = asyncio.get_running_loop()
         self.state = state
         """What the search knows about the connection."""
@@ -91,9 +72,7 @@ class Connection(asyncio.Protocol):
         self.watches: dict[str, Watch] = {}
         self._credentials = credentials
         self._owner = owner
-        self._handshake = self._loop.call_later(
-            handshake_timeout, lambda: self.close(self.silence())
-        )
+        self._handshake = self._loop.call_later(timeout, lambda: self.close(self.silence()))
         self._transport: asyncio.Transport | None = None
         self._buffer = bytearray()
         self._last_id = 0
@@ -222,7 +201,7 @@ class Connection(asyncio.Protocol):
         kind = Kind.LOCAL if request["op"] in LOCAL_OPS or request.get("stale") else Kind.QUORUM
         self.state.sent(kind, now_nanos())
         self._write(request, kind, answer)
-        self._owner.asked(self)
+        self._owner.watch()
 
     def _write(
         self, request: Message, kind: Kind, answer: "asyncio.Future[Message | None]"
@@ -283,6 +262,11 @@ class Connection(asyncio.Protocol):
         if event["event"] == "leader" and event.get("leader"):
             self.leader_named.set_result(None)
             self.leader_named = self._loop.create_future()
+        elif event["event"] in ("lock", "watchReset"):
+            for name, watch in self.watches.items():
+                if event.get("lock", name) == name:
+                    watch.changed.set_result(None)
+                    watch.changed = self._loop.create_future()
         self._owner.event(self, event)
 
     def _hello_answered(self, reply: Message) -> None:

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 
 from ._connection import Connection, Message
 from ._credentials import Credentials
+from ._cycles import Detection
 from ._dial import Dialer
 from ._endpoints import Endpoints
 from ._loop import Loop, nanos, now_nanos
@@ -16,7 +17,7 @@ from ._peer_connection import Kind, LeaderHint, PeerConnection
 from ._search import Action, Search, Verb
 from ._search_state import SERVING
 from ._search_times import NEVER, PROBE_TIMEOUT_MIN, SearchTimes
-from ._threads import log
+from ._threads import Callback, log
 from ._troubles import Troubles
 
 HANDSHAKE_SECONDS_MIN = 10.0
@@ -25,6 +26,17 @@ HANDSHAKE_SECONDS_MAX = 30.0
 FILES_SECONDS_MIN = 0.2
 FILES_SECONDS_MAX = 2.0
 """How long a dial waits for the credentials' files."""
+
+
+@dataclass
+class Settings:
+    endpoints: list[str]
+    ttl: float
+    timeout: float
+    owner: str | None
+    credentials: Credentials
+    on_session_lost: Callback | None
+    detect_deadlocks: Detection
 
 
 @dataclass(eq=False)
@@ -37,14 +49,9 @@ class Need:
 
 class Connections:
     def __init__(
-        self,
-        loop: Loop,
-        addresses: list[str],
-        ttl: float,
-        timeout: float,
-        credentials: Credentials,
-        on_event: Callable[[Connection, Message], None],
+        self, loop: Loop, settings: Settings, on_event: Callable[[Connection, Message], None]
     ) -> None:
+        ttl, timeout, credentials = settings.ttl, settings.timeout, settings.credentials
         self.used: Connection | None = None
         self.outcome: asyncio.Future[Message | None] = loop.create_future()
         """The next choice of a connection, or a refusal of the credentials while there is none."""
@@ -58,7 +65,7 @@ class Connections:
         files_timeout = min(max(FILES_SECONDS_MIN, ttl / 8), timeout / 8, FILES_SECONDS_MAX)
         self._dialer = Dialer(loop, credentials, files_timeout)
         self._times = SearchTimes(nanos(ttl), nanos(timeout))
-        self._endpoints = Endpoints(addresses, random.randrange(1 << 20))
+        self._endpoints = Endpoints(settings.endpoints, random.randrange(1 << 20))
         self._search = Search(self._endpoints, self._times, lambda: random.uniform(0.75, 1.25))
         self._troubles = Troubles()
         self._open: dict[PeerConnection, Connection] = {}
@@ -75,7 +82,7 @@ class Connections:
         """The client searches only while something needs a peer, and hurries near its deadline."""
         need = Need(deadline)
         self._needs.add(need)
-        self._watch()
+        self.watch()
         try:
             yield need
         finally:
@@ -112,7 +119,7 @@ class Connections:
         if connection is self.used:
             self.used = None
 
-    def _watch(self) -> None:
+    def watch(self) -> None:
         """A request was sent, or needs a peer. At one that serves, it costs no timer of its own."""
         self._wake_by(now_nanos() + PROBE_TIMEOUT_MIN if self._search.state is SERVING else 0)
 
@@ -172,7 +179,7 @@ class Connections:
             if members and used.welcome["cluster"] == self._cluster and not self._is_closed:
                 self._endpoints.learn(members)
                 self._dialer.expect(self._endpoints.all)
-                self._watch()
+                self.watch()
 
         used.send({"op": "cluster"}, urgent=True).add_done_callback(learn)
 
@@ -208,9 +215,6 @@ class Connections:
         self._troubles.note_overload(connection.address, sign, now_nanos())
         self._search.overloaded(now_nanos())
 
-    def asked(self, connection: Connection) -> None:
-        self._watch()
-
     def answered(self, connection: Connection, kind: Kind, reply: Message) -> None:
         now = now_nanos()
         is_refusal = not reply["ok"] and reply["error"] != "session-expired"
@@ -244,6 +248,7 @@ class Connections:
             self.distrust = self._loop.create_future()
 
     def ended(self, connection: Connection, why: str, refusal: Message | None) -> None:
+        """`refusal` is the peer's answer if it has refused the whole connection."""
         log.debug("disconnected from %s: %s", connection.address, why)
         if connection.state not in self._open:
             return

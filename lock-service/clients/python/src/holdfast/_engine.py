@@ -13,6 +13,7 @@ from typing import Any
 
 from ._acquire import Acquisition, SkippedError, Terms, WaitUnnamedError
 from ._connection import Connection, Message
+from ._connections import Settings
 from ._cycles import Cycles
 from ._errors import (
     AcquireTimeoutError,
@@ -23,7 +24,7 @@ from ._errors import (
     UnavailableError,
 )
 from ._holds import Hold
-from ._link import Call, Link, Scope, SessionEndedError, Settings, failure
+from ._link import Call, Link, Scope, SessionEndedError, failure
 from ._loop import Loop, first
 from ._session import AT_RISK_AFTER, Session
 from ._standby import Retries, Standbys
@@ -33,8 +34,7 @@ from ._threads import log
 class Engine:
     def __init__(self, settings: Settings) -> None:
         self.loop = Loop()
-        self.link = Link(self.loop, settings)
-        self.link.on_event = self._event
+        self.link = Link(self.loop, settings, self._event)
         self._settings = settings
         self._session: Session | None = None
         self._opening: asyncio.Task[HoldfastError | None] | None = None

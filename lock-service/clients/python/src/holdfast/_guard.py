@@ -54,8 +54,11 @@ class NoSecondAcquire:
     _cover_async = _cover
 
 
-def current_lease(lock: object) -> Holding | None:
-    return next((cover.lease for call, cover in _running.get() if call.guard.lock is lock), None)
+def current_lease(lock: object) -> Holding:
+    for call, cover in _running.get():
+        if call.guard.lock is lock:
+            return cover.lease
+    raise RuntimeError("current() is called outside a function that this lock decorates")
 
 
 class Guard:

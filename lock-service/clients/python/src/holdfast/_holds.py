@@ -82,6 +82,8 @@ class Hold:
     """The reason of the loss, or None after a release."""
     late_loss: LossReason | None = None
     """A loss between a leader's resignation and its release."""
+    release_loss: LossReason | None = None
+    """A loss that the service has reported during the release."""
     client: object = None
     """Keeps the client from being collected, and so closed, while the lock is held."""
 
@@ -158,8 +160,6 @@ class Holds:
         self.leases: dict[Grant, Hold] = {}
         self.pending: dict[int, Pending] = {}
         self._releasing: dict[Grant, Hold] = {}
-        self._releases: dict[Grant, asyncio.Task[HoldfastError | None]] = {}
-        self._lost_during_release: dict[Grant, LossReason] = {}
 
     def add(self, grant: Grant, seconds_max: float) -> Hold:
         hold = self.leases[grant] = Hold(self._session, grant, seconds_max)
@@ -196,15 +196,15 @@ class Holds:
             if grant.lock in pending.locks:
                 pending.lost.add(grant)
         self.give_back(grant, reason)
-        if grant in self._releases:
-            self._lost_during_release.setdefault(grant, reason)
+        if hold := self._releasing.get(grant):
+            hold.release_loss = hold.release_loss or reason
 
     def compare(self, believed: list[Grant], held: list[Grant]) -> None:
         """`held` is the service's complete list, requested when the leases were `believed`."""
         for grant in set(believed).difference(held):
             if grant in self.leases:
                 self.lose(grant)
-        locks = {it.lock for it in held if it not in self.leases and it not in self._releases}
+        locks = {it.lock for it in held if it not in self.leases and it not in self._releasing}
         for pending in self.pending.values():
             if not locks.isdisjoint(pending.locks):
                 pending.doubt()
@@ -232,22 +232,15 @@ class Holds:
             except HoldfastError:
                 await self._session.pause()
 
-    def give_back(self, grant: Grant, reason: LossReason | None = None) -> None:
-        """Ends the lease, if there is one, and releases the hold in the background."""
-        if hold := self.leases.pop(grant, None):
-            hold.end(reason)
-        if grant not in self._releases and not self._session.ended.done():
-            if hold:
-                self._releasing[grant] = hold
-            self._releases[grant] = self._session.link.loop.spawn(self._release(grant))
-            if hold:
-                hold.release = self._releases[grant]
-
-    def give_back_unseen(self, grant: Grant, has_period: bool) -> None:
-        """For a grant that has not become a lease, so that it uses up no attempt."""
-        if has_period and grant not in self._releases and not self._session.ended.done():
-            self._releasing[grant] = Hold(self._session, grant, math.inf, outcome="given-back")
-        self.give_back(grant)
+    def give_back(
+        self, grant: Grant, reason: LossReason | None = None, outcome: RunOutcome | None = None
+    ) -> None:
+        """Ends the lease, and releases in the background. `outcome` is for a grant without one."""
+        hold = self.leases.pop(grant, None) or Hold(self._session, grant, math.inf, outcome=outcome)
+        hold.end(reason)
+        if grant not in self._releasing and not self._session.ended.done():
+            self._releasing[grant] = hold
+            hold.release = self._session.link.loop.spawn(self._release(hold))
 
     async def succeed(self, hold: Hold) -> None:
         """Waits until the success is recorded, or the hold or its session is lost."""
@@ -269,16 +262,14 @@ class Holds:
         for hold in holds:
             if hold.grant in self.leases:
                 self.give_back(hold.grant, hold.loss())
-                if not hold.loss():
-                    releases[hold.grant] = self._releases[hold.grant]
+                if hold.release and not hold.loss():
+                    releases[hold.grant] = hold.release
         for releasing in releases.values():
             with link.connections.needed(deadline):
                 await first(releasing, until=deadline)
         for hold in holds:
-            unconfirmed = (
-                self._lost_during_release.get(hold.grant) if hold.grant in releases else None
-            )
-            if reason := hold.loss() or unconfirmed:
+            is_unconfirmed = hold.grant in releases and not hold.gone.done()
+            if reason := hold.loss() or (hold.release_loss if is_unconfirmed else None):
                 raise LeaseLostError(hold.grant.lock, reason)
         errors = [it.result() if it.done() else link.timed_out(True) for it in releases.values()]
         if error := max(
@@ -286,29 +277,26 @@ class Holds:
         ):
             raise error
 
-    async def _release(self, grant: Grant) -> HoldfastError | None:
+    async def _release(self, hold: Hold) -> HoldfastError | None:
         try:
-            error = await self._release_until_gone(grant)
+            error = await self._release_until_gone(hold)
         finally:
-            del self._releases[grant]
-            if hold := self._releasing.pop(grant, None):
-                hold.gone.set(None)
-            reason = self._lost_during_release.pop(grant, None)
-        if error and reason:
-            error = LeaseLostError(grant.lock, reason)
-        if error and hold and hold.outcome == "succeeded":
+            del self._releasing[hold.grant]
+            hold.gone.set(None)
+        if error and hold.release_loss:
+            error = LeaseLostError(hold.grant.lock, hold.release_loss)
+        if error and hold.outcome == "succeeded":
             if not isinstance(error, LeaseLostError):
-                error = UnrecordedError(grant.lock, error)
+                error = UnrecordedError(hold.grant.lock, error)
             log.warning("a job has ended without a confirmed success: %s", error)
         return error
 
-    async def _release_until_gone(self, grant: Grant) -> HoldfastError | None:
+    async def _release_until_gone(self, hold: Hold) -> HoldfastError | None:
         """A refusal may be stored under its request id. The token makes a new id safe."""
         session = self._session
         uncertain = False
         report = log.warning
-        hold = self._releasing.get(grant)
-        fields = hold.release_fields() if hold else grant._asdict()
+        grant, fields = hold.grant, hold.release_fields()
         keep_end = time.monotonic() + fields.get("keepMillis", 0) / 1000
         while True:
             with session.numbered_call("release", **fields) as call:

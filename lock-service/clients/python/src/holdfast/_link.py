@@ -1,33 +1,19 @@
 """Carries requests to the cluster: sends them on the connection in use, and retries."""
 
 import asyncio
-import random
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import NamedTuple, Protocol
 
 from ._connection import Connection, Message
-from ._connections import Connections
-from ._credentials import Credentials
-from ._cycles import Detection
+from ._connections import Connections, Settings
 from ._errors import HoldfastError, OutcomeUnknownError, RefusedError, UnavailableError
-from ._loop import Loop, first
-from ._threads import Callback
+from ._loop import Loop, backoff, first
 
 DOUBLINGS_MAX = 4
 RETRY_SECONDS_FIRST = 0.02
-
-
-@dataclass
-class Settings:
-    endpoints: list[str]
-    ttl: float
-    timeout: float
-    owner: str | None
-    credentials: Credentials
-    on_session_lost: Callback | None
-    detect_deadlocks: Detection
+RETRY_SECONDS_MAX = 0.32
 
 
 class Moment(NamedTuple):
@@ -72,19 +58,13 @@ class Call:
 
 
 class Link:
-    def __init__(self, loop: Loop, settings: Settings) -> None:
+    def __init__(
+        self, loop: Loop, settings: Settings, on_event: Callable[[Connection, Message], None]
+    ) -> None:
         self.loop = loop
         self.settings = settings
-        self.on_event: Callable[[Connection, Message], None] = lambda connection, event: None
         self.never: asyncio.Future[None] = loop.create_future()
-        self.connections = Connections(
-            loop,
-            settings.endpoints,
-            settings.ttl,
-            settings.timeout,
-            settings.credentials,
-            self._event,
-        )
+        self.connections = Connections(loop, settings, on_event)
 
     async def call(
         self, call: Call, deadline: float, scope: Scope | None = None
@@ -116,9 +96,10 @@ class Link:
                 raise SessionEndedError
             if connection is None or time.monotonic() >= deadline:
                 raise self.timed_out(call.uncertain)
-            backoff = 2 ** min(attempt, DOUBLINGS_MAX)
+            timeout = self.settings.timeout / 4 * 2 ** min(attempt, DOUBLINGS_MAX)
+            overdue = time.monotonic() + timeout
             attempt += 1
-            reply = await self._attempt(call, connection, ended, deadline, backoff)
+            reply = await self._attempt(call, connection, ended, min(deadline, overdue))
             if reply and self._may_be_renewed(reply):
                 connection.close(reply["message"])  # Only the refusal of the next `hello` counts.
             elif reply and (reply["ok"] or not reply.get("retry")):
@@ -133,21 +114,14 @@ class Link:
         return reply.get("error") == "unauthorized" and self.settings.credentials.has_files()
 
     async def _attempt(
-        self,
-        call: Call,
-        connection: Connection,
-        ended: "asyncio.Future[None]",
-        deadline: float,
-        backoff: int,
+        self, call: Call, connection: Connection, ended: "asyncio.Future[None]", until: float
     ) -> Message | None:
-        sent = Moment.now()
         was_uncertain, call.uncertain = call.uncertain, True
         if not was_uncertain:
-            call.first_sent = sent
-        overdue = sent.monotonic + self.settings.timeout / 4 * backoff
+            call.first_sent = Moment.now()
         answer = connection.send(call.build() | connection.known_of(call.advisory))
         try:
-            await first(answer, ended, until=min(deadline, overdue))
+            await first(answer, ended, until=until)
         finally:
             answer.cancel()
         reply = None if answer.cancelled() else answer.result()
@@ -177,15 +151,6 @@ class Link:
                 raise RefusedError(refusal["error"], refusal["message"])
         return self.connections.used
 
-    def _event(self, connection: Connection, event: Message) -> None:
-        if event["event"] in ("lock", "watchReset"):
-            for name, watch in connection.watches.items():
-                if event.get("lock", name) == name:
-                    watch.changed.set_result(None)
-                    watch.changed = self.loop.create_future()
-        else:
-            self.on_event(connection, event)
-
     async def read(self, request: Message) -> Message:
         """Sends a request that changes nothing, so that every failure is definite."""
         deadline = time.monotonic() + self.settings.timeout
@@ -202,9 +167,7 @@ def _retry_pause(reply: Message, earlier_refusals: int) -> float:
     """A first unknown outcome needs none: the peer keeps the retry until there is a leader."""
     if not earlier_refusals and reply.get("error") == "outcome-unknown":
         return 0
-    return (
-        RETRY_SECONDS_FIRST * (1 << min(earlier_refusals, DOUBLINGS_MAX)) * random.uniform(0.5, 1)
-    )
+    return backoff(earlier_refusals + 1, RETRY_SECONDS_FIRST, RETRY_SECONDS_MAX)
 
 
 def failure(reply: Message, uncertain: bool) -> HoldfastError:

@@ -144,9 +144,7 @@ class Acquirable(Generic[H]):
 
     def current(self) -> H:
         """The lease of the running call of a function that this object decorates."""
-        if lease := current_lease(self):
-            return cast(H, lease)
-        raise RuntimeError("current() is called outside a function that this lock decorates")
+        return cast(H, current_lease(self))
 
     def _of_call(self: Self, arguments: tuple[object, ...], options: dict[str, object]) -> Self:
         names = self._names.of_call(arguments, options)

@@ -144,9 +144,7 @@ class PeriodLock:
 
     def current(self) -> Lease:
         """The lease of the running call of a function that this object decorates."""
-        if lease := current_lease(self):
-            return cast(Lease, lease)
-        raise RuntimeError("current() is called outside a function that this lock decorates")
+        return cast(Lease, current_lease(self))
 
     def _guard(self, work: Callable[..., object], awaits_result: bool) -> Guard:
         """A release on return would record the success of work that may still fail."""
