@@ -2,10 +2,11 @@
 
 import asyncio
 import json
+import re
 import ssl
 from collections import deque
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
@@ -65,8 +66,6 @@ class Connection(asyncio.Protocol):
         self.closed: asyncio.Future[str] = self._loop.create_future()
         self.error: BaseException | None = None
         """With which the socket has failed."""
-        self.last_word: Message = {}
-        """With which the peer has refused the whole connection."""
         self.leader_named: asyncio.Future[None] = self._loop.create_future()
         """The next event that names a leader."""
         self.watches: dict[str, Watch] = {}
@@ -172,19 +171,19 @@ class Connection(asyncio.Protocol):
         )
 
     def connection_lost(self, exc: Exception | None) -> None:
-        hint = "" if self.greeted else "; check the port and the TLS settings"
-        self.failed(exc, f"{exc or 'the peer closed the connection'}{hint}")
+        hint = "" if self.greeted else "; a proxy may have no live peer, or only one side uses TLS"
+        self.failed(exc, f"{exc or 'the other side closed the connection'}{hint}")
 
     def failed(self, error: BaseException | None, why: str) -> None:
         """The socket has ended, or could not be opened."""
         self.error = error
-        if self._was_queued():
-            self._owner.overloaded(self)
-            why = f"the cluster is overloaded or not answering: {why}"
+        if self._credentials.tls and self._was_queued():
+            self._owner.slow_handshake()
+            why = f"closed after a long handshake; the cluster may be overloaded or down: {why}"
         self.close(why)
 
     def _was_queued(self) -> bool:
-        """Whether a handshake that the peer ends now has waited in its queue."""
+        """Whether a handshake that ends now may have waited in a peer's queue."""
         is_pending = self.state.is_connected and not self.welcome and not self.closed.done()
         return is_pending and now_nanos() - self.state.dialed_at >= QUEUED_NANOS
 
@@ -217,9 +216,11 @@ class Connection(asyncio.Protocol):
         if not complete and len(head) < UPGRADE_BYTES_MAX:
             return False
         lines = head.decode("latin-1").split("\r\n")
-        if lines[0].endswith(" 503 Cluster Overloaded"):
-            self._owner.overloaded(self)
-            self.close("the peer refused the connection")
+        if re.match(r"HTTP/\S+ 50[234]", lines[0]):
+            length = re.search(rb"\ncontent-length: *(\d+)", head.lower())
+            if not length or len(rest) >= min(int(length[1]), UPGRADE_BYTES_MAX):
+                refusal = _refusal_of_upgrade(lines[0], rest)
+                self.close(refusal["message"], refusal)
             return False
         if " 101 " not in lines[0] or "upgrade: holdfast/1" not in map(str.lower, lines):
             raise ValueError(f"not a Holdfast client port; the response is {lines[0][:80]!r}")
@@ -247,8 +248,7 @@ class Connection(asyncio.Protocol):
         if "event" in message:
             self._event(message)
         elif message["id"] == 0:
-            self.last_word = message
-            self.close(message["message"])
+            self.close(message["message"], message)
         elif message["id"] in self._in_flight:
             kind, answer = self._in_flight.pop(message["id"])
             if not answer.done():
@@ -271,9 +271,7 @@ class Connection(asyncio.Protocol):
 
     def _hello_answered(self, reply: Message) -> None:
         if not reply["ok"]:
-            is_final = reply["error"] in CREDENTIAL_ERRORS and self.token == self._credentials.token
-            self.last_word = reply
-            self.close(reply["message"], reply if is_final else None)
+            self.close(reply["message"], reply)
         elif "cluster" not in reply:
             self.close(
                 "the peer reports no cluster identity:"
@@ -282,7 +280,7 @@ class Connection(asyncio.Protocol):
         else:
             self._handshake.cancel()
             if self._was_queued():
-                self._owner.overloaded(self)
+                self._owner.slow_handshake()
             self._in_flight_max = max(
                 1, reply["limits"]["requestsInFlightMax"] - RESERVED_IN_FLIGHT
             )
@@ -295,3 +293,11 @@ class Connection(asyncio.Protocol):
             request, answer = self._backlog.popleft()
             if not answer.done():
                 self._ask(request, answer)
+
+
+def _refusal_of_upgrade(status: str, body: bytearray) -> Message:
+    with suppress(ValueError, LookupError, TypeError):  # A proxy's body need not be JSON.
+        if (problem := json.loads(body))["error"] == "overloaded":
+            return {"error": "overloaded", "message": problem.get("detail", status)}
+    code = "overloaded" if status.endswith(" 503 Cluster Overloaded") else "unavailable"
+    return {"error": code, "message": f"the response is {status[:80]!r}"}

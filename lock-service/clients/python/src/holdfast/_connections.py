@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from ._connection import Connection, Message
+from ._connection import CREDENTIAL_ERRORS, Connection, Message
 from ._credentials import Credentials
 from ._cycles import Detection
 from ._dial import Dialer
@@ -67,7 +67,7 @@ class Connections:
         self._times = SearchTimes(nanos(ttl), nanos(timeout))
         self._endpoints = Endpoints(settings.endpoints, random.randrange(1 << 20))
         self._search = Search(self._endpoints, self._times, lambda: random.uniform(0.75, 1.25))
-        self._troubles = Troubles()
+        self.troubles = Troubles(nanos(timeout))
         self._open: dict[PeerConnection, Connection] = {}
         self._needs: set[Need] = set()
         self._cluster: str | None = None
@@ -90,10 +90,10 @@ class Connections:
 
     def trouble(self) -> str:
         """Why no peer serves, in brackets after a space; empty if one does."""
-        return self._troubles.in_brackets(self._open.values(), now_nanos())
+        return self.troubles.in_brackets(self._open.values(), now_nanos())
 
-    def is_overloaded(self) -> bool:
-        """Whether a peer has lacked capacity for a connection within the last timeout."""
+    def may_be_overloaded(self) -> bool:
+        """Whether a handshake was slow, or refused for overload, within the last timeout."""
         return self._search.is_overloaded(now_nanos())
 
     def token_changed(self) -> None:
@@ -210,9 +210,7 @@ class Connections:
             self._search.welcomed(connection.state, welcome["peer"], _hint_in(welcome), now_nanos())
             self._wake_by(0)
 
-    def overloaded(self, connection: Connection) -> None:
-        sign = "new connections have to wait"
-        self._troubles.note_overload(connection.address, sign, now_nanos())
+    def slow_handshake(self) -> None:
         self._search.overloaded(now_nanos())
 
     def answered(self, connection: Connection, kind: Kind, reply: Message) -> None:
@@ -220,7 +218,7 @@ class Connections:
         is_refusal = not reply["ok"] and reply["error"] != "session-expired"
         is_routine = connection is self.used and self._search.state is SERVING
         is_service = self._search.answered(connection.state, kind, is_refusal, now)
-        self._troubles.answered(connection.address, reply, is_service, now)
+        self.troubles.answered(connection.address, reply, is_service, now)
         if not reply["ok"] and (named := _hint_in(reply)):
             self._search.leader_named(connection.state, named)
         self._configured_failed &= not is_service
@@ -254,12 +252,16 @@ class Connections:
             return
         was_used = connection is self.used
         self._forget(connection)
-        self._troubles.answered(connection.address, connection.last_word, False, now_nanos())
-        self._troubles.note(connection.address, why)
+        self.troubles.note(connection.address, why)
+        code = refusal and refusal.get("error")
+        if refusal and code == "overloaded":
+            self.troubles.answered(connection.address, refusal, False, now_nanos())
+            self._search.overloaded(now_nanos())
         self._note_trust(connection, why)
         if not was_used and self._endpoints.is_configured(connection.address):
             self._configured_failed = True
-        if refusal and self._configured_failed:
+        is_current = not connection.welcome and connection.token == self._credentials.token
+        if code in CREDENTIAL_ERRORS and is_current and self._configured_failed:
             used = self.used
             if used and now_nanos() >= used.state.silent_for(self._times.broken):
                 used.close(used.silence())

@@ -52,7 +52,7 @@ class Engine:
         # The service gets time to answer after the wait; a try gives it time to elect a leader.
         deadline = start + max(wait + timeout / 10, timeout / 3)
         cycles = Cycles(self._settings.detect_deadlocks, terms.names, wait)
-        retries = Retries(terms.names, start + wait)
+        retries = Retries(terms, start + wait, self.link.connections)
         holds = None
         granted_before = False
         asked, unnamed_until = terms, math.inf
@@ -72,10 +72,7 @@ class Engine:
                 asked, unnamed_until = terms, math.inf
                 continue
             except HoldfastError as error:
-                is_overload = (
-                    isinstance(error, UnavailableError) and self.link.connections.is_overloaded()
-                )
-                if (terms.stands_by or is_overload) and await retries.pause_after(error):
+                if await retries.pause_after(error):
                     granted_before |= isinstance(error, OutcomeUnknownError)
                     continue
                 if granted_before and isinstance(error, UnavailableError):

@@ -5,36 +5,49 @@ import time
 from collections.abc import Awaitable
 from typing import Any
 
+from ._acquire import Terms
+from ._connections import Connections
 from ._errors import ClientClosedError, HoldfastError, OutcomeUnknownError, UnavailableError
 from ._holds import Hold
 from ._lease import give_back
-from ._loop import Loop, backoff
+from ._loop import Loop, backoff, now_nanos
 from ._shutdown import LOOK_SECONDS, MainThread
 from ._threads import log
 
 PAUSE_SECONDS_FIRST = 0.2
 PAUSE_SECONDS_MAX = 5.0
+SLOW_RETRIES_MAX = 3
+"""A slow handshake may also be that of a proxy whose peers are down."""
 
 
 class Retries:
     """Those of one acquire. `end` is a reading of the monotonic clock."""
 
-    def __init__(self, names: str, end: float) -> None:
-        self._names = names
+    def __init__(self, terms: Terms, end: float, connections: Connections) -> None:
+        self._terms = terms
+        self._connections = connections
         self._end = end
-        self._failures = 0
+        self._failures = self._slow_retries = 0
 
     async def pause_after(self, error: HoldfastError) -> bool:
         """False, without a pause, if the failure is final."""
         left = self._end - time.monotonic()
-        if left <= 0 or not isinstance(error, UnavailableError | OutcomeUnknownError):
+        if left <= 0 or not self._is_retried(error):
             return False
         report = log.debug if self._failures else log.warning
-        report("standing by for %s until the service is available: %s", self._names, error)
+        report("standing by for %s until the service is available: %s", self._terms.names, error)
         self._failures += 1
         pause = backoff(self._failures, PAUSE_SECONDS_FIRST, PAUSE_SECONDS_MAX)
         await asyncio.sleep(min(left, pause))
         return True
+
+    def _is_retried(self, error: HoldfastError) -> bool:
+        if not isinstance(error, UnavailableError):
+            return self._terms.stands_by and isinstance(error, OutcomeUnknownError)
+        if self._terms.stands_by or self._connections.troubles.is_overloaded(now_nanos()):
+            return True
+        self._slow_retries += 1
+        return self._connections.may_be_overloaded() and self._slow_retries <= SLOW_RETRIES_MAX
 
 
 class Standbys:

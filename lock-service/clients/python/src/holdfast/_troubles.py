@@ -1,36 +1,37 @@
-"""Remembers why no peer serves, for the messages of errors."""
+"""Remembers why no peer serves, for the messages of errors and the retries of an acquire."""
 
 from collections.abc import Iterable
 
 from ._connection import Connection, Message
 from ._search_times import MILLI
 
-OVERLOAD = 3_000 * MILLI
-"""Longer than the pause between two attempts of a call."""
 SILENCE = 250 * MILLI
 """After so long, the silence of a connection says more than its address's last error."""
 
 
 class Troubles:
-    def __init__(self) -> None:
+    def __init__(self, timeout_nanos: int) -> None:
+        self._timeout_nanos = timeout_nanos
         self._by_address: dict[str, str] = {}
         self._overload = ""
-        """The last sign of overload. It outlasts service: keep-alives are served first."""
+        """The last refusal for overload. It outlasts service: keep-alives are served first."""
         self._overload_until = 0
 
     def note(self, address: str, why: str) -> None:
         self._by_address[address] = why
 
-    def note_overload(self, address: str, sign: str, now: int) -> None:
-        self._overload = f"the cluster is overloaded: {address}: {sign}"
-        self._overload_until = now + OVERLOAD
+    def is_overloaded(self, now: int) -> bool:
+        """Whether a peer has said so within the last timeout."""
+        return now < self._overload_until
 
     def answered(self, address: str, reply: Message, is_service: bool, now: int) -> None:
         """Notes an answer that says why a peer cannot serve, or that it can."""
         if is_service:
             self._by_address.clear()
         elif reply.get("error") == "overloaded":
-            self.note_overload(address, str(reply.get("message")), now)
+            self._by_address.pop(address, None)
+            self._overload = f"{address}: overloaded: {reply.get('message')}"
+            self._overload_until = now + self._timeout_nanos
         elif reply.get("retry"):
             self.note(address, f"{reply['error']}: {reply.get('message')}")
 
@@ -41,6 +42,6 @@ class Troubles:
             since = it.state.silent_for(0) if it.welcome else it.state.dialed_at
             if now - since > (SILENCE if it.address in by_address else 0):
                 by_address[it.address] = it.silence()
-        errors = [self._overload] if now < self._overload_until else []
+        errors = [self._overload] if self.is_overloaded(now) else []
         errors += (f"{address}: {why}" for address, why in by_address.items())
         return f" ({'; '.join(errors)})" if errors else ""
