@@ -90,7 +90,8 @@ class Acquisition:
         self._pending.in_cycle = cycles.closed_by_another if terms.waiter else None
         self._cycles = cycles
         self._sent = Moment.now()
-        self._call = Call(self._request, advisory=terms.advisory)
+        self._call = Call(self._request, advisory=terms.advisory, number=self._number)
+        self._call.on_reply = session.answered  # Neither a wait nor a retry holds the window.
         self._queued = False
 
     def _request(self) -> Message:
@@ -265,6 +266,7 @@ class Acquisition:
                         self._give_back(grant)
                     break
                 except HoldfastError as error:
+                    self._session.answered(self._number)
                     report("the wait for %s is not withdrawn yet: %s", self._terms.names, error)
                     report = log.debug
                     await self._session.pause()

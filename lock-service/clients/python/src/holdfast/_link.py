@@ -55,6 +55,9 @@ class Call:
     """No attempt that can have taken effect was sent before this."""
     advisory: Message = field(default_factory=dict)
     """Further fields, which an older peer would refuse."""
+    number: int = 0
+    """Its request id, if the service remembers the response."""
+    on_reply: Callable[[int], None] | None = None
 
 
 class Link:
@@ -125,6 +128,8 @@ class Link:
         finally:
             answer.cancel()
         reply = None if answer.cancelled() else answer.result()
+        if reply and call.on_reply:
+            call.on_reply(call.number)
         if reply and (reply["ok"] or reply.get("definite")):
             call.uncertain = was_uncertain
         return reply

@@ -32,6 +32,8 @@ ANSWER_WITHIN = 1 / 6
 RETRY_AFTER = 1 / 24
 
 INDEXES_KEPT = 8
+RESPONSES_REMEMBERED = 1024
+"""The service forgets a response once the session has so many with higher request ids."""
 
 
 class Session:
@@ -61,6 +63,9 @@ class Session:
         self.lost_omitted = 0
         self._last_number = 0
         self._open_numbers: dict[int, None] = {}
+        self._unanswered: dict[int, asyncio.Future[None]] = {}
+        """Each future is done when its request is inside the window, and so may be sent."""
+        self._lowest = 1
         self.period_requests: dict[int, Acquisition] = {}
         """The acquires of periods whose request ids are open."""
         link.loop.spawn(self._keep_alive(connection))
@@ -239,9 +244,21 @@ class Session:
         """A new request id. The service keeps its answer until `close_number`."""
         self._last_number += 1
         self._open_numbers[self._last_number] = None
+        self._unanswered[self._last_number] = turn = self.link.loop.create_future()
+        if self._last_number < self._lowest + RESPONSES_REMEMBERED:
+            turn.set_result(None)
         return self._last_number
 
+    def answered(self, number: int) -> None:
+        """Slides the window to the lowest request that is still unanswered."""
+        self._unanswered.pop(number, None)
+        while self._lowest <= self._last_number and self._lowest not in self._unanswered:
+            if turn := self._unanswered.get(self._lowest + RESPONSES_REMEMBERED):
+                turn.set_result(None)
+            self._lowest += 1
+
     def close_number(self, number: int) -> None:
+        self.answered(number)
         if not self.ended.done():  # Otherwise the closing client may ask for the answer.
             del self._open_numbers[number]
             self.period_requests.pop(number, None)
@@ -250,7 +267,7 @@ class Session:
     def numbered_call(self, op: str, **fields: object) -> Iterator[Call]:
         number = self.open_number()
         try:
-            yield Call(lambda: self.request(op, number, **fields))
+            yield Call(lambda: self.request(op, number, **fields), number=number)
         finally:
             self.close_number(number)
 
@@ -262,6 +279,10 @@ class Session:
         self, call: Call, deadline: float, scope: Scope | None = None
     ) -> tuple[Message, Connection]:
         """With a `scope` of its own, the call outlasts the local end of the session."""
+        if turn := self._unanswered.get(call.number):
+            await first(turn, self.ended, until=deadline)
+            if not turn.done() and not self.ended.done():
+                raise self.link.timed_out(False)
         reply, connection = await self.link.call(call, deadline, scope or self)
         if reply.get("error") == "session-expired":
             self.end("session-ended")
