@@ -47,6 +47,8 @@ async def failing_group() -> None:
         async with asyncio.TaskGroup() as group:
             group.create_task(asyncio.to_thread(int, "no number"))
             group.create_task(asyncio.Event().wait())
+    with suppress(asyncio.CancelledError):  # From Python 3.13, it repeats an earlier cancellation.
+        await asyncio.sleep(0)
 
 
 OWN = [timer, cancels_itself, times_out, *([failing_group] if COUNTS_CANCELLATIONS else [])]
@@ -106,6 +108,19 @@ class CancellationTest(WithService):
         self.addCleanup(signal.signal, signal.SIGTERM, signal.getsignal(signal.SIGTERM))
         for form, work in itertools.product(FORMS, [plain, of_loop]):
             self.assertEqual(self.outcome(form, work), INTERRUPTED, work)
+
+    def test_a_signal_that_a_task_of_the_work_passes_on_is_only_a_warning(self) -> None:
+        async def work() -> None:
+            task, signalled = asyncio.current_task(), asyncio.Future()
+            signalled.add_done_callback(lambda _: task.cancel())
+            asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, signalled.set_result, 1)
+            signal.raise_signal(signal.SIGTERM)
+            await until_cancelled()
+
+        with (self.assertLogs if COUNTS_CANCELLATIONS else self.assertNoLogs)("holdfast"):
+            self.assertEqual(self.outcome(FORMS[0], work), "succeeded")
+        with self.assertNoLogs("holdfast"):
+            self.outcome(FORMS[0], timer)
 
     def test_a_job_is_outside_of_a_job_that_it_runs(self) -> None:
         async def work() -> None:

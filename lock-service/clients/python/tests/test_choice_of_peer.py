@@ -333,69 +333,60 @@ class ChoiceOfPeerTest(unittest.TestCase):
                     refusal = {"ok": False, "error": "overloaded", "definite": True, "retry": True}
                     line.tell({"id": json.loads(data[4:])["id"], "message": "busy", **refusal})
 
-            line.write, until = refuse_reads, world.engine.loop.time() + seconds
+            line.write, until = refuse_reads, world.engine.loop.time() + 6
             with self.assertRaises(holdfast.UnavailableError) as raised:
                 await _reads.read(world.engine.link, "x")
             self.assertIn("probe", line.ops)
-            self.assertEqual("the cluster is overloaded" in str(raised.exception), seconds == 8)
-
-        for seconds in 6, 8:
-            with self.subTest(seconds=seconds):
-                self.play(story)
-
-    def test_a_timeout_names_the_overload_of_a_peer_that_refuses_connections(self):
-        async def story(world):
-            def refuse(line, data):
-                line.deliver(b"HTTP/1.1 503 Cluster Overloaded\r\n\r\n", LATENCY)
-
-            with (
-                mock.patch.object(Line, "write", refuse),
-                self.assertRaisesRegex(holdfast.UnavailableError, "the cluster is overloaded"),
-            ):
-                await world.acquire("x")
+            self.assertIn(": overloaded: busy", str(raised.exception))
 
         self.play(story)
 
-    def test_a_wait_outlasts_the_timeout_while_the_cluster_is_overloaded(self):
+    def test_a_wait_outlasts_the_timeout_only_if_a_503_says_overloaded(self):
         async def story(world):
-            write, until = Line.write, world.engine.loop.time() + 25
+            write, until = Line.write, world.engine.loop.time() + 55
 
             def refuse(line, data):
                 if world.engine.loop.time() < until:
-                    line.deliver(b"HTTP/1.1 503 Cluster Overloaded\r\n\r\n", LATENCY)
+                    head = f"HTTP/1.1 503 {phrase}\r\nContent-Length: {len(body)}\r\n\r\n"
+                    line.deliver(head.encode(), LATENCY)
+                    line.deliver(body, 2 * LATENCY)
                 else:
                     write(line, data)
 
             with mock.patch.object(Line, "write", refuse):
-                await world.acquire("x", wait=60)
-            self.assertGreaterEqual(world.engine.loop.time(), until)
+                with self.assertRaisesRegex(holdfast.UnavailableError, message):
+                    await world.acquire("x", wait=0 if "overloaded" in message else 90)
+                if "overloaded" in message:
+                    await world.acquire("x", wait=90)
 
-        self.play(story)
+        for phrase, body, message in [
+            ("Cluster Overloaded", b"", ": overloaded: "),
+            ("Service Unavailable", b'{"error":"overloaded","detail":"full"}', "overloaded: full"),
+            ("Service Unavailable", b"<p>No backend</p>", r"\d: the response is 'HTTP/1.1 503"),
+        ]:
+            with self.subTest(message, phrase=phrase, body=body):
+                self.play(story)
 
-    def test_a_wait_outlasts_peers_that_close_queued_connections(self):
-        """As under TLS. Wrong settings end a handshake at once, and a paused peer never does."""
+    def test_late_closes_extend_a_wait_only_under_tls_and_only_three_times(self):
+        """Wrong settings end a handshake at once, and a paused peer never does."""
+
+        async def queue(connection, *_):
+            connection.state.is_connected = True
+            await asyncio.sleep(closes_after)
+            raise ConnectionResetError
 
         async def story(world):
-            loop, dial = world.engine.loop, _dial.dial
-            began = loop.time()
+            began = world.engine.loop.time()
+            with (
+                mock.patch.object(_dial.Credentials, "tls", tls),
+                mock.patch.object(_dial, "dial", queue),
+                self.assertRaises(holdfast.UnavailableError),
+            ):
+                await world.acquire("x", wait=90)
+            self.assertEqual((world.engine.loop.time() - began) // 10, timeouts)
 
-            async def queue(connection, *rest):
-                if loop.time() > began + 25:
-                    return await dial(connection, *rest)
-                connection.state.is_connected = True
-                await asyncio.sleep(closes_after)
-                raise ConnectionResetError
-
-            with mock.patch.object(_dial, "dial", queue):
-                if closes_after == 8:
-                    await world.acquire("x", wait=60)
-                else:
-                    with self.assertRaises(holdfast.UnavailableError):
-                        await world.acquire("x", wait=60)
-            self.assertEqual(loop.time() > began + 11, closes_after == 8)
-
-        for closes_after in 0, 8, 3600:
-            with self.subTest(closes_after=closes_after):
+        for tls, closes_after, timeouts in (None, 8, 1), (True, 0, 1), (True, 8, 4), (True, 99, 1):
+            with self.subTest(tls=tls, closes_after=closes_after, timeouts=timeouts):
                 self.play(story)
 
     def test_a_late_welcome_gives_the_session_another_timeout(self):

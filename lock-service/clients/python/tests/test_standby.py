@@ -163,6 +163,20 @@ class StandbyTest(ScriptedTest):
         closing.result(TIMEOUT)
         self.assertIsInstance(trying.exception(TIMEOUT), holdfast.ClientClosedError)
 
+    def test_closing_withdraws_a_standby_across_a_failover(self) -> None:
+        self.peer.manual = {"closeSession"}
+        self.stand_by()
+        self.peer.expect("acquire")
+        closing = self.threads.submit(self.client.close)
+        self.peer.refuse(self.peer.expect("release"), "outcome-unknown", False, retry=True)
+        self.peer.expect("release")
+        self.peer.disconnect()
+        self.peer.refuse(self.peer.expect("release"), "invalid-request")
+        self.peer.refuse(self.peer.expect("cancelWait"), "outcome-unknown", False, retry=True)
+        self.peer.answer(self.peer.expect("cancelWait"), outcome="cancelled")
+        self.peer.answer(self.peer.expect("closeSession"))
+        closing.result(TIMEOUT)
+
     def test_closing_gives_back_a_lease_that_the_application_has_not_received(self) -> None:
         def grant_and_close() -> None:
             self.grant(1, **GRANT)

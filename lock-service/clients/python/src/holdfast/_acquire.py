@@ -84,7 +84,7 @@ class Acquisition:
         self._terms = terms
         self._locks = terms.locks
         self._wait_end = wait_end
-        self._number = session.open_number()
+        self._number = session.open_number(self)
         loop = session.link.loop
         self._pending = Pending(self._locks, loop.create_future(), loop.create_future())
         self._pending.in_cycle = cycles.closed_by_another if terms.waiter else None
@@ -114,8 +114,6 @@ class Acquisition:
         """Returns None if the acquire must be repeated, because its grant or session has ended."""
         session = self._session
         session.holds.pending[self._number] = self._pending
-        if self._terms.has_period:
-            session.period_requests[self._number] = self
         omitted = session.lost_omitted
         try:
             reply = await self._ask(deadline)
@@ -245,9 +243,9 @@ class Acquisition:
             raise failure(reply, True)
         return None  # The stored answer to the acquire; or its id is forgotten, so holds nothing.
 
-    def may_be_granted(self) -> bool:
-        """Whether it may have a hold, now or later, that the client has not heard of."""
-        return self._call.uncertain
+    def may_have_period(self) -> bool:
+        """Whether it may have a period, now or later, that the client has not heard of."""
+        return self._terms.has_period and self._call.uncertain
 
     async def withdraw_at_close(self, deadline: float, scope: Scope) -> None:
         """Ends the wait for a period, and gives back a grant. The session has ended here."""

@@ -149,8 +149,8 @@ class Engine:
         """Ends the leases at once, because a loop that has failed may not run again."""
         session = self._session if self._session and self._session.is_alive() else None
         keeps = session.holds.unconfirmed_releases() if session else []
-        requests = session.period_requests.values() if session else ()
-        unanswered = [it for it in requests if it.may_be_granted()]
+        requests = session.open_numbers.values() if session else ()
+        unanswered = [it for it in requests if it and it.may_have_period()]
         if session:
             session.end("closed")
         return self._close(session, keeps, unanswered)

@@ -95,10 +95,6 @@ class Guard:
         """`cover` is a lease that the caller already has for the call."""
         return _Call(self, source, next(_numbers)).run(cover, function, *arguments, **options)
 
-    def warn_of_lazy(self, function: Function, result: object) -> None:
-        if _results.is_lazy(result):
-            self.warn_of_unguarded(function, result)
-
     def warn_of_unguarded(self, function: Function, work: object) -> None:
         if not self._has_warned:
             self._has_warned = True
@@ -230,7 +226,8 @@ class _Layer:
         if is_function and not self._call.guard.awaits_result:
             if not was_awaited:
                 _results.refuse_unstarted(self._function, result)
-            self._call.guard.warn_of_lazy(self._function, result)
+            if _results.is_lazy(result):
+                self._call.guard.warn_of_unguarded(self._function, result)
         elif asyncio.isfuture(result) or _results.is_lazy(result):
             self._part.cover.is_deferred = True
         if is_function and self._call.guard.release_on_return:

@@ -103,18 +103,18 @@ class Link:
             overdue = time.monotonic() + timeout
             attempt += 1
             reply = await self._attempt(call, connection, ended, min(deadline, overdue))
-            if reply and self._may_be_renewed(reply):
+            if reply is None:
+                continue
+            if reply.get("error") == "unauthorized" and self.settings.credentials.has_files():
                 connection.close(reply["message"])  # Only the refusal of the next `hello` counts.
-            elif reply and (reply["ok"] or not reply.get("retry")):
+            elif reply["ok"] or not reply.get("retry"):
                 return reply, connection
-            if reply:
-                pause = _retry_pause(reply, refusals)
-                refusals += 1
+            refusals += 1
+            # After a first unknown outcome, the peer keeps the retry until there is a leader.
+            if refusals > 1 or reply.get("error") != "outcome-unknown":
+                pause = backoff(refusals, RETRY_SECONDS_FIRST, RETRY_SECONDS_MAX)
                 until = min(deadline, time.monotonic() + pause)
                 await first(ended, connection.closed, connection.leader_named, until=until)
-
-    def _may_be_renewed(self, reply: Message) -> bool:
-        return reply.get("error") == "unauthorized" and self.settings.credentials.has_files()
 
     async def _attempt(
         self, call: Call, connection: Connection, ended: "asyncio.Future[None]", until: float
@@ -166,13 +166,6 @@ class Link:
         if not reply["ok"]:
             raise RefusedError(reply["error"], reply["message"])
         return reply
-
-
-def _retry_pause(reply: Message, earlier_refusals: int) -> float:
-    """A first unknown outcome needs none: the peer keeps the retry until there is a leader."""
-    if not earlier_refusals and reply.get("error") == "outcome-unknown":
-        return 0
-    return backoff(earlier_refusals + 1, RETRY_SECONDS_FIRST, RETRY_SECONDS_MAX)
 
 
 def failure(reply: Message, uncertain: bool) -> HoldfastError:

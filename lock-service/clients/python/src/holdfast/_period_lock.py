@@ -199,6 +199,8 @@ async def _finish(cover: Cover, work: Awaitable[T]) -> T:
             " finishes regardless, it must call succeed_async()",
             cover.terms.names,
         )
+    elif cancellations.may_hide_signal() and cover.lease.is_valid():
+        log.warning("%s succeeds; if a signal stopped its work, that must raise", cover.terms.names)
     return value
 
 

@@ -62,12 +62,10 @@ class Session:
         self._attached: Connection | None = None
         self.lost_omitted = 0
         self._last_number = 0
-        self._open_numbers: dict[int, None] = {}
+        self.open_numbers: dict[int, Acquisition | None] = {}
         self._unanswered: dict[int, asyncio.Future[None]] = {}
         """Each future is done when its request is inside the window, and so may be sent."""
         self._lowest = 1
-        self.period_requests: dict[int, Acquisition] = {}
-        """The acquires of periods whose request ids are open."""
         link.loop.spawn(self._keep_alive(connection))
         link.loop.spawn(self._watch_clock())
 
@@ -240,10 +238,10 @@ class Session:
             Grant(report["lock"], report["token"]), "hold-expired" if expired else "revoked"
         )
 
-    def open_number(self) -> int:
+    def open_number(self, acquisition: "Acquisition | None" = None) -> int:
         """A new request id. The service keeps its answer until `close_number`."""
         self._last_number += 1
-        self._open_numbers[self._last_number] = None
+        self.open_numbers[self._last_number] = acquisition
         self._unanswered[self._last_number] = turn = self.link.loop.create_future()
         if self._last_number < self._lowest + RESPONSES_REMEMBERED:
             turn.set_result(None)
@@ -260,8 +258,7 @@ class Session:
     def close_number(self, number: int) -> None:
         self.answered(number)
         if not self.ended.done():  # Otherwise the closing client may ask for the answer.
-            del self._open_numbers[number]
-            self.period_requests.pop(number, None)
+            del self.open_numbers[number]
 
     @contextmanager
     def numbered_call(self, op: str, **fields: object) -> Iterator[Call]:
@@ -272,7 +269,7 @@ class Session:
             self.close_number(number)
 
     def request(self, op: str, number: int, **fields: object) -> Message:
-        ids = {"requestId": number, "acknowledged": next(iter(self._open_numbers))}
+        ids = {"requestId": number, "acknowledged": next(iter(self.open_numbers))}
         return {"op": op, "session": self.id, **ids, **fields}
 
     async def call(

@@ -1,14 +1,14 @@
 """Tells a shutdown from the end of a job, without touching the application's signal handlers."""
 
 import asyncio
+import signal
 import sys
 import threading
 from collections.abc import Callable
 from contextlib import ExitStack, suppress
 from contextvars import ContextVar
 from functools import partial
-from traceback import walk_tb
-from types import FrameType
+from traceback import walk_stack, walk_tb
 from typing import Any
 
 from ._frames import KNOWS_BYTECODE, Frame, is_loop_callback, is_signal_handler, stack_from
@@ -42,7 +42,7 @@ class Cancellations(ExitStack):
         super().__init__()
         task: Any = asyncio.current_task()
         self._count: Callable[[], int] = lambda: 0
-        self._callers = _running_frames()
+        self._callers = dict(walk_stack(sys._getframe().f_back))
         self.callback(self._callers.clear)
         self.callback(_works.reset, _works.set((*_works.get(), self)))
         with suppress(AttributeError):  # With such a task, no cancellation counts.
@@ -55,22 +55,23 @@ class Cancellations(ExitStack):
                     self.callback(setattr, task, name, method)
             self._count = task.cancelling
         self._earlier, self._own = self._count(), 0
+        self._handlers = {it: signal.getsignal(it) for it in (signal.SIGINT, signal.SIGTERM)}
 
     def came_from_outside(self) -> bool:
         """One that the work has withdrawn with `uncancel` does not count."""
         return self._count() > self._earlier + max(0, self._own)
 
+    def may_hide_signal(self) -> bool:
+        """A guess: work that handles signals itself may pass one on through a task of its own."""
+        return self._own > 0 and any(signal.getsignal(n) != it for n, it in self._handlers.items())
+
     def _counting(self, call: Callable[..., object], /, *given: object, **named: object) -> object:
         before, result = self._count(), call(*given, **named)
         # A signal handler runs in the context that it interrupts, or that has installed it.
-        frames = _running_frames() - self._callers
+        frames = dict(walk_stack(sys._getframe().f_back)).keys() - self._callers.keys()
         if self in _works.get() and not any(map(is_signal_handler, frames)):
             self._own += self._count() - before
         return result
-
-
-def _running_frames() -> set[FrameType]:
-    return {it.frame for it in stack_from(sys._getframe(1).f_back)}
 
 
 class MainThread:
