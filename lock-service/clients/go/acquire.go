@@ -226,7 +226,7 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 		if again && errors.Is(err, ErrUnavailable) { // An earlier session may have had the lock.
 			err = c.link.interrupted(ctx, true)
 		}
-		if leases != nil || err != nil {
+		if leases != nil || err != nil && err != errSessionEnded {
 			return leases, t.explained(err)
 		}
 		again = again || t.withoutWaiter == wasUnnamed // A request that loses its waiter was refused.

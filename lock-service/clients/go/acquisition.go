@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync"
 	"time"
 )
 
@@ -14,6 +15,7 @@ type acquisition struct {
 	*terms
 	client     *Client
 	session    *session
+	withdrawal sync.WaitGroup
 	number     int64
 	call       call
 	named      *waiter // of this request; nil if it names none
@@ -22,22 +24,24 @@ type acquisition struct {
 	// Events may overtake the answers that they belong to.
 	outcome chan *message
 	recheck chan struct{} // asks a queued request to repeat itself
-	// Closed when its withdrawal has ended; nil without one.
-	withdrawn chan struct{}
 
 	// Guarded by session.mu.
 	dropped []grant // holds of its locks that must not become leases
 	inCycle bool    // another request has closed a cycle through this one
 }
 
-// run returns nil and no error if the acquire must be repeated, for instance because its grant
-// or session has ended.
+// run returns no leases, and errSessionEnded or no error, if the acquire must be repeated.
 func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 	s := a.session
 	if !a.withoutWaiter {
 		a.named = a.waiter.settled(ctx, s.link.config.Timeout/10)
 	}
-	a.number, a.notGranted = s.openNumber(), time.Now()
+	number, err := s.openNumber(ctx)
+	if err != nil {
+		return nil, err
+	}
+	a.number, a.notGranted = number, time.Now()
+	a.call.onReply = func() { s.slide(number) } // Neither a wait nor a retry holds the window.
 	a.outcome, a.recheck = make(chan *message, 1), make(chan struct{}, 1)
 	a.call.build = func() fields {
 		request := s.numbered(a.number, a.request(a.call.conn.welcome.Level))
@@ -53,17 +57,15 @@ func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 
 	granted, err := a.ask(ctx)
 	if a.call.uncertain {
-		a.withdrawn = make(chan struct{})
-		a.named.addLeftover(a.withdrawn)
-		go a.withdraw(a.withdrawn)
+		withdrawn := make(chan struct{})
+		a.named.addLeftover(withdrawn)
+		a.withdrawal.Add(1)
+		go a.withdraw(withdrawn)
 	} else {
 		s.closeNumber(a.number)
 	}
 	if granted != nil && granted.Unconfirmed && granted.stands() {
 		granted, err = a.confirmStart(ctx, granted)
-	}
-	if err == errSessionEnded {
-		err = nil
 	}
 
 	s.mu.Lock()
@@ -265,6 +267,7 @@ func (a *acquisition) resolve(ctx context.Context, request fields) (*message, er
 func (a *acquisition) withdraw(done chan<- struct{}) {
 	s := a.session
 	defer close(done)
+	defer a.withdrawal.Done()
 	defer s.closeNumber(a.number)
 	for !isClosed(s.ended) {
 		granted, err := a.settle(context.Background())
@@ -276,6 +279,7 @@ func (a *acquisition) withdraw(done chan<- struct{}) {
 		if err == nil {
 			return
 		}
+		s.slide(a.number)
 		sleep(s.retryAfter(), s.ended, nil)
 	}
 }

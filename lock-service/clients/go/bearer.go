@@ -1,43 +1,24 @@
 package holdfast
 
-import "sync"
+import "sync/atomic"
 
 // A bearer has the token for new connections. An open connection keeps its token.
-type bearer struct {
-	mu    sync.Mutex
-	token string
-	file  *reloaded[string] // the source of token, if any
-}
+type bearer struct{ atomic.Pointer[bearerToken] }
 
-func (b *bearer) set(token string) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.token, b.file = token, nil
-}
-
-func (b *bearer) hasFile() bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.file != nil
-}
-
-// last returns the token without reading the file.
-func (b *bearer) last() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.token
+type bearerToken struct {
+	text string
+	file *reloaded[string] // the source of text, if any
 }
 
 // current reads the token file, if there is one.
 func (b *bearer) current() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if file := b.file; file != nil {
-		b.mu.Unlock()
-		token := file.get()
-		if b.mu.Lock(); b.file != nil {
-			b.token = token
+	for {
+		last := b.Load()
+		if last.file == nil {
+			return last.text
+		}
+		if text := last.file.get(); text == last.text || b.CompareAndSwap(last, &bearerToken{text, last.file}) {
+			return text
 		}
 	}
-	return b.token
 }

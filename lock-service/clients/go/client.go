@@ -192,8 +192,8 @@ func (c *core) liveSession(ctx context.Context, standsBy bool) (*session, error)
 	}
 	ctx, cancel := withTimeout(ctx, c.config.Timeout)
 	defer cancel()
-	defer c.link.needUntil(ctx).end()
-	origin, distrust := c.link.clockOrigin(), new(task)
+	need, distrust := c.link.needUntil(ctx), new(task)
+	defer need.end()
 	if standsBy {
 		distrust = c.link.nextDistrust()
 	}
@@ -206,7 +206,7 @@ func (c *core) liveSession(ctx context.Context, standsBy bool) (*session, error)
 		case <-distrust.done:
 			return nil, distrust.err
 		case <-ctx.Done():
-			c.link.noteStarvation(origin)
+			c.link.noteStarvation(need)
 			return nil, c.link.interrupted(ctx, false)
 		}
 	}

@@ -14,25 +14,15 @@ func (a *acquisition) runUntilClose(ctx context.Context) ([]*Lease, error) {
 	if a.period == nil {
 		return a.run(ctx)
 	}
-	s, settled := a.session, make(chan struct{})
+	s := a.session
 	s.mu.Lock()
 	if s.closing.Err() != nil {
 		s.mu.Unlock()
 		return nil, ErrClosed
 	}
-	s.periodRequests[settled] = true
+	s.periodRequests.Add(1)
 	s.mu.Unlock()
-	defer func() {
-		go func() {
-			if a.withdrawn != nil {
-				<-a.withdrawn
-			}
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			delete(s.periodRequests, settled)
-			close(settled)
-		}()
-	}()
+	defer func() { go func() { a.withdrawal.Wait(); s.periodRequests.Done() }() }()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(s.closing, cancel)()
@@ -47,15 +37,16 @@ func (s *session) close() error {
 	timeout := s.link.config.Timeout
 	s.beginClose()
 	s.mu.Lock()
-	s.awaitLocked(time.Now().Add(timeout), s.nextKeepDoneLocked)
-	if g, r := s.nextKeepLocked(); r != nil && s.remainingLocked() > 0 {
+	g, r := s.awaitKeepsLocked(time.Now().Add(timeout))
+	if r != nil && s.remainingLocked() > 0 {
 		s.link.log.warn("closing although a keep or an outcome is not confirmed; its work may run again", "lock", g.Lock)
 	}
 	ctx, cancel := withTimeout(context.Background(), timeout/3)
 	defer cancel()
-	if end, _ := ctx.Deadline(); s.nextKeepDoneLocked() == nil {
-		s.awaitLocked(end, s.nextPeriodRequestLocked)
-		s.awaitLocked(end, s.nextKeepDoneLocked) // These give back what the withdrawals have found.
+	if end, _ := ctx.Deadline(); r == nil {
+		settled := (*task)(nil).start(func() error { s.periodRequests.Wait(); return nil })
+		s.awaitLocked(end, settled.done)
+		s.awaitKeepsLocked(end) // These give back what the withdrawals have found.
 	}
 	alive := s.remainingLocked() > 0
 	s.endLocked(Closed)
@@ -66,27 +57,21 @@ func (s *session) close() error {
 	return s.closeAtService(ctx)
 }
 
-// awaitLocked waits until next has nothing to wait for, the session is lost, or the time is over.
-func (s *session) awaitLocked(end time.Time, next func() <-chan struct{}) {
-	for done := next(); done != nil && s.remainingLocked() > 0 && time.Until(end) > 0; done = next() {
-		s.mu.Unlock()
-		sleep(time.Until(end), done, s.ended)
-		s.mu.Lock()
-	}
+// awaitLocked is false if the session is lost or the time is over.
+func (s *session) awaitLocked(end time.Time, done <-chan struct{}) bool {
+	s.mu.Unlock()
+	sleep(time.Until(end), done, s.ended)
+	s.mu.Lock()
+	return s.remainingLocked() > 0 && time.Until(end) > 0
 }
 
-func (s *session) nextKeepDoneLocked() <-chan struct{} {
-	if _, r := s.nextKeepLocked(); r != nil {
-		return r.done
+// awaitKeepsLocked returns a release with a keep or an outcome that has stayed unconfirmed, or nil.
+func (s *session) awaitKeepsLocked(end time.Time) (grant, *release) {
+	for {
+		if g, r := s.nextKeepLocked(); r == nil || !s.awaitLocked(end, r.done) {
+			return g, r
+		}
 	}
-	return nil
-}
-
-func (s *session) nextPeriodRequestLocked() <-chan struct{} {
-	for settled := range s.periodRequests {
-		return settled
-	}
-	return nil
 }
 
 func (s *session) closeAtService(ctx context.Context) error {

@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	frameBytesMax = 1 << 20
+	frameBytesMax   = 1 << 20
+	problemBytesMax = 8 << 10
 	// So many of the requests that a peer allows in flight are kept for keep-alives and the like.
 	reservedInFlight = 8
 	// No session has this id. Its keep-alive needs a quorum but no permission, and changes nothing.
@@ -87,6 +88,8 @@ func (m *message) isRefusal() bool { return !m.OK && m.Error != "session-expired
 func kindOf(request fields) requestKind {
 	if op := request["op"]; op == "cluster" || op == "watch" || op == "unwatch" {
 		return kindLocal
+	} else if request["session"] == probeSession {
+		return kindProbe
 	}
 	return kindQuorum
 }
@@ -118,6 +121,11 @@ type inFlight struct {
 	kind    requestKind
 	hasSlot bool
 }
+
+// A connRefusal ends a connection, but no call.
+type connRefusal RefusedError
+
+func (e *connRefusal) Error() string { return e.Message }
 
 // newConn greets. The error is a *RefusedError if the peer refuses the credentials.
 func newConn(ctx context.Context, socket net.Conn, address, token string) (*conn, error) {
@@ -151,10 +159,17 @@ func (c *conn) greet() error {
 	}
 	response, err := http.ReadResponse(c.reader, nil)
 	if err != nil {
-		return fmt.Errorf("%w; check the port and the TLS settings", err)
+		return fmt.Errorf("%w; a proxy may have no live peer, or only one side uses TLS", err)
 	}
-	if response.Status == "503 Cluster Overloaded" {
-		return errNotAdmitted
+	if response.StatusCode >= http.StatusBadGateway && response.StatusCode <= http.StatusGatewayTimeout {
+		problem := struct{ Error, Detail string }{Detail: fmt.Sprintf("the response is %q", response.Status)}
+		if response.Status == "503 Cluster Overloaded" {
+			problem.Error = "overloaded"
+		}
+		if response.ContentLength > 0 { // A proxy's body need not be JSON.
+			_ = json.NewDecoder(io.LimitReader(response.Body, problemBytesMax)).Decode(&problem)
+		}
+		return &connRefusal{problem.Error, problem.Detail}
 	}
 	if response.StatusCode != http.StatusSwitchingProtocols || response.Header.Get("Upgrade") != "holdfast/1" {
 		return fmt.Errorf("not a Holdfast client port; the response is %q", response.Status)
@@ -183,7 +198,7 @@ func (c *conn) greet() error {
 	case welcome.Error == "unauthorized" || welcome.Error == "forbidden":
 		return &RefusedError{welcome.Error, welcome.Message}
 	case !welcome.OK:
-		return errors.New(welcome.Message)
+		return &connRefusal{welcome.Error, welcome.Message}
 	case welcome.Cluster == "":
 		return errors.New("the peer reports no cluster identity: it is starting, healing, or below feature level 4")
 	}
@@ -245,7 +260,7 @@ func (c *conn) read(onEvent func(*message), onAnswer func(answer)) error {
 			case m.Event != "":
 				onEvent(m)
 			case m.ID == 0:
-				return errors.New(m.Message)
+				return &connRefusal{m.Error, m.Message}
 			default:
 				if request, ok := c.answered(m); ok {
 					onAnswer(answer{m, request.kind, i == 0})
@@ -299,25 +314,13 @@ func (c *conn) sendLocked(request fields, hasSlot bool) <-chan *message {
 		return answer
 	}
 	kind := kindOf(request)
-	c.onRequest(kind)
-	c.enqueueLocked(request, inFlight{answer, kind, hasSlot})
-	return answer
-}
-
-// probe asks the peer for service.
-func (c *conn) probe() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.why == nil {
-		probe := inFlight{answer: make(chan *message, 1), kind: kindProbe}
-		c.enqueueLocked(fields{"op": "keepAlive", "session": probeSession}, probe)
+	if kind != kindProbe { // The search has counted its own request.
+		c.onRequest(kind)
 	}
-}
-
-func (c *conn) enqueueLocked(request fields, sent inFlight) {
 	c.output = c.appendFrame(c.output, request)
-	c.inFlight[c.lastID] = sent
+	c.inFlight[c.lastID] = inFlight{answer, kind, hasSlot}
 	signal(c.unsent)
+	return answer
 }
 
 // close returns the reason of the first close.

@@ -3,6 +3,7 @@ package holdfast
 import (
 	"context"
 	"errors"
+	"maps"
 	"math/rand/v2"
 	"runtime"
 	"slices"
@@ -10,25 +11,18 @@ import (
 	"time"
 )
 
-const (
-	// For so long errors name a sign of overload, which is longer than the pause between two attempts.
-	overloadRemembered = 3 * time.Second
-	// An overloaded peer admits or closes a connection after 8 s at the latest, and under TLS it can give
-	// no other sign. A peer that hangs does neither, and wrong settings fail at once.
-	handshakeQueued = 7 * time.Second
-)
+// An overloaded peer admits or closes a connection after 8 s at the latest, and under TLS it can give
+// no other sign. A peer that hangs does neither, and wrong settings fail at once.
+const handshakeQueued = 7 * time.Second
 
-var (
-	errSilent      = errors.New("the peer is not responding")
-	errNotAdmitted = errors.New("the cluster is overloaded, and the peer admits no new connection")
-)
+var errSilent = errors.New("the peer is not responding")
 
 // connections run the search: they give it the events of the lines and a timer, and do what it says.
 type connections struct {
 	config  *Config
 	log     *logger
 	dialer  *dialer
-	token   *bearer
+	token   bearer
 	onEvent func(*conn, *message)
 	ctx     context.Context // ends when the client is closed
 	times   *searchTimes
@@ -46,9 +40,9 @@ type connections struct {
 	choice  *task // ends when another line is in use, or a peer refuses the credentials
 
 	troubles map[string]string
-	// The last sign of overload. It outlasts service, because keep-alives are served first.
-	overload   string
-	overloadAt moment
+	// The last refusal for overload. It outlasts service, because keep-alives are served first.
+	overload      string
+	overloadUntil moment
 	// Until a configured address has failed too, a learned one that refuses may be a stranger's.
 	configuredFailed bool
 	distrusted       map[string]int // how often a certificate was refused at each address since the last welcome
@@ -59,17 +53,18 @@ type connections struct {
 type need struct {
 	of       *connections
 	deadline time.Time // guarded by of.mu
+	origin   time.Time // of the search's clock when the need began
 }
 
 // need makes the client hurry as the deadline approaches, unless that is zero.
 func (s *connections) need(deadline time.Time) *need {
-	n := &need{s, deadline}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.search == nil {
 		jitter := func() float64 { return 0.75 + rand.Float64()/2 }
 		s.search = newSearch(newEndpoints(s.config.Endpoints, rand.N(1<<20)), s.times, jitter)
 	}
+	n := &need{s, deadline, s.origin}
 	s.needs[n] = struct{}{}
 	s.watchLocked()
 	return n
@@ -116,13 +111,6 @@ func (s *connections) connect(ctx context.Context, ended <-chan struct{}) (*conn
 	return nil, ErrClosed
 }
 
-// announceLocked wakes the callers of connect.
-func (s *connections) announceLocked(refusal error) {
-	s.choice.err = refusal
-	close(s.choice.done)
-	s.choice = &task{done: make(chan struct{})}
-}
-
 func (s *connections) hasConnected() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -131,7 +119,7 @@ func (s *connections) hasConnected() bool {
 
 // setToken ends the connection that uses another token. The next one goes to the same address.
 func (s *connections) setToken(token string) {
-	s.token.set(token)
+	s.token.Store(&bearerToken{text: token})
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if l := s.used; l != nil && l.conn.token != token {
@@ -141,32 +129,26 @@ func (s *connections) setToken(token string) {
 	}
 }
 
-// noteOverloadLocked is for the text of errors.
-func (s *connections) noteOverloadLocked(subject, sign string) {
-	s.overload, s.overloadAt = subject+": overloaded: "+sign, s.now()
+func (s *connections) noteOverloadLocked(address, message string) {
+	delete(s.troubles, address)
+	s.overload, s.overloadUntil = address+": overloaded: "+message, s.now()+s.config.Timeout
 }
 
-// isOverloaded reports whether a peer, or this process, has lacked capacity within the last timeout.
-func (s *connections) isOverloaded() bool {
+// overloadSigns reports whether, within the last timeout, a peer has refused for overload, and whether
+// a handshake or this process has been slow.
+func (s *connections) overloadSigns() (refused, slow bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.search != nil && s.search.isOverloaded(s.now())
+	return s.now() < s.overloadUntil, s.search != nil && s.search.isOverloaded(s.now())
 }
 
-// clockOrigin moves forward by the time for which this process waits for the CPU.
-func (s *connections) clockOrigin() time.Time {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.origin
-}
-
-// noteStarvation counts it as overload if this process has waited for the CPU for a tenth of the
+// noteStarvation counts it as slow if this process has waited for the CPU for a tenth of the
 // timeout, because it may then not have read what the peers have sent.
-func (s *connections) noteStarvation(earlierOrigin time.Time) {
+func (s *connections) noteStarvation(during *need) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.origin.Sub(earlierOrigin) > s.config.Timeout/10 {
-		s.noteOverloadLocked("this process", "it waits for the CPU")
+	if s.origin.Sub(during.origin) > s.config.Timeout/10 {
+		s.troubles["this process"] = "it waits for the CPU"
 		s.search.overloaded(s.now())
 	}
 }
@@ -181,25 +163,19 @@ func (s *connections) noteTrouble(subject string, why error) {
 func (s *connections) causes() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	all, now := map[string]string{}, s.now()
-	for _, l := range s.lines {
-		if l.conn == nil {
-			all[l.address] = l.stage.unfinished().Error()
-		}
-	}
-	for subject, why := range s.troubles {
-		all[subject] = why
-	}
+	all, now := maps.Clone(s.troubles), s.now()
 	for _, l := range s.lines {
 		if now >= l.silentFor(probeTimeoutMin) {
 			all[l.address] = errSilent.Error()
+		} else if l.conn == nil && all[l.address] == "" {
+			all[l.address] = l.stage.unfinished().Error()
 		}
 	}
 	var causes []string
 	for subject, why := range all {
 		causes = append(causes, subject+": "+why)
 	}
-	if s.overload != "" && now < s.overloadAt+overloadRemembered {
+	if now < s.overloadUntil {
 		causes = append(causes, s.overload)
 	}
 	slices.Sort(causes)
@@ -260,7 +236,7 @@ func (s *connections) advanceLocked() {
 			s.dialLocked(a.connection)
 		case l == nil: // An earlier action has ended it.
 		case a.verb == doProbe:
-			go l.conn.probe()
+			go l.conn.send(fields{"op": "keepAlive", "session": probeSession}, false)
 		case a.verb == doClose:
 			s.closeLocked(l)
 		case a.verb == doMove:
@@ -278,6 +254,6 @@ func (s *connections) useLocked(l *line) {
 	if s.admitsLocked(l) { // The token may have changed since the welcome.
 		s.log.debug("connected", "address", l.address, "peer", l.peer)
 		go s.learnMembers(l.conn)
-		s.announceLocked(nil)
+		s.choice = s.choice.end(nil)
 	}
 }

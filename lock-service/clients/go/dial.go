@@ -28,6 +28,7 @@ const (
 	resolving stage = iota
 	connecting
 	established // The handshakes follow.
+	securing    // They include that of TLS.
 )
 
 // unfinished is what the user is told about a dial that gets no further.
@@ -181,6 +182,7 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 	ctx, cancel = context.WithTimeout(ctx, timeout+2*time.Since(began))
 	defer cancel()
 	if config != nil {
+		reached(securing)
 		config.ServerName = cmp.Or(config.ServerName, host)
 		secure := tls.Client(socket, config)
 		if err := secure.HandshakeContext(ctx); err != nil {

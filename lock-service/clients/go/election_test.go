@@ -62,38 +62,49 @@ func refusedWith(t *testing.T, err error, code string) {
 }
 
 func TestTheLimitOfWatchesEndsANewObservation(t *testing.T) {
-	s := newScript(t)
-	ended := inBackground(func() error { return s.client.Observe(background, "a", func(Leader) {}) })
-	refusedWith(t, observer{s, nil, ended}.serve(1, "limit-exceeded"), "limit-exceeded")
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		ended := inBackground(func() error { return s.client.Observe(background, "a", func(Leader) {}) })
+		refusedWith(t, observer{s, nil, ended}.serve(1, "limit-exceeded"), "limit-exceeded")
+	})
 }
 
 func TestARunningObservationPollsAtTheLimitOfWatches(t *testing.T) {
-	o := newObserver(t, longTTL)
-	o.disconnect()
-	must(t, o.serve(2, "limit-exceeded"))
-	must(t, o.serve(3, "limit-exceeded"))
+	simulate(t, func(t *testing.T) {
+		o := newObserver(t, longTTL)
+		o.disconnect()
+		must(t, o.serve(2, "limit-exceeded"))
+		must(t, o.serve(3, "limit-exceeded"))
+	})
 }
 
 func TestATokenThatOnlyTheCallerCanRenewEndsAnObservation(t *testing.T) {
-	o := newObserver(t, time.Second)
-	o.takeOver("hello")
-	o.disconnect()
-	refusedWith(t, o.serve(1, "unauthorized"), "unauthorized")
+	simulate(t, func(t *testing.T) {
+		o := newObserver(t, time.Second)
+		o.takeOver("hello")
+		o.disconnect()
+		refusedWith(t, o.serve(1, "unauthorized"), "unauthorized")
+	})
 }
 
 func TestAnObservationOutlastsTheRefusalOfATokenFile(t *testing.T) {
-	s := newScriptWith(t, time.Second, time.Second)
-	file := filepath.Join(t.TempDir(), "token")
-	must(t, os.WriteFile(file, []byte("token"), 0o600))
-	client, err := NewWithFiles(s.client.config, Files{Token: file})
-	must(t, err)
-	defer client.Close()
-	observing(s, client.Observe).outlastsRefusalsWithOneWarning(t)
+	simulate(t, func(t *testing.T) {
+		s := newScriptWith(t, time.Second, time.Second)
+		file := filepath.Join(t.TempDir(), "token")
+		must(t, os.WriteFile(file, []byte("token"), 0o600))
+		client, err := NewWithFiles(s.client.config, Files{Token: file})
+		must(t, err)
+		defer client.Close()
+		client.link.dialer.connect = connectSimulated
+		observing(s, client.Observe).outlastsRefusalsWithOneWarning(t)
+	})
 }
 
 func TestAnObservationMayOutlastTheRefusalOfAnyToken(t *testing.T) {
-	s := newScriptWith(t, time.Second, time.Second)
-	observing(s, s.client.ObserveDespiteRefusals).outlastsRefusalsWithOneWarning(t)
+	simulate(t, func(t *testing.T) {
+		s := newScriptWith(t, time.Second, time.Second)
+		observing(s, s.client.ObserveDespiteRefusals).outlastsRefusalsWithOneWarning(t)
+	})
 }
 
 func (o observer) outlastsRefusalsWithOneWarning(t *testing.T) {
@@ -113,32 +124,38 @@ func (o observer) outlastsRefusalsWithOneWarning(t *testing.T) {
 }
 
 func TestRefusedCredentialsEndAnObservationThatNeverReported(t *testing.T) {
-	s := newScript(t)
-	s.takeOver("hello")
-	ended := inBackground(func() error { return s.client.Observe(background, "a", func(Leader) {}) })
-	refusedWith(t, observer{s, nil, ended}.serve(1, "unauthorized"), "unauthorized")
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		s.takeOver("hello")
+		ended := inBackground(func() error { return s.client.Observe(background, "a", func(Leader) {}) })
+		refusedWith(t, observer{s, nil, ended}.serve(1, "unauthorized"), "unauthorized")
+	})
 }
 
 func TestAnObserverMayHandleRefusedCredentialsItself(t *testing.T) {
-	s := newScriptWith(t, time.Second, longTTL)
-	o := observing(s, s.client.ObserveUntilRefused)
-	o.takeOver("hello")
-	o.disconnect()
-	refusedWith(t, o.serve(1, "unauthorized"), "unauthorized")
+	simulate(t, func(t *testing.T) {
+		s := newScriptWith(t, time.Second, longTTL)
+		o := observing(s, s.client.ObserveUntilRefused)
+		o.takeOver("hello")
+		o.disconnect()
+		refusedWith(t, o.serve(1, "unauthorized"), "unauthorized")
+	})
 }
 
 func TestAWithdrawnPermissionEndsARunningObservation(t *testing.T) {
-	o := newObserver(t, longTTL)
-	o.disconnect()
-	for {
-		select {
-		case request := <-o.requests:
-			request.refuse("forbidden")
-		case err := <-o.ended:
-			refusedWith(t, err, "forbidden")
-			return
-		case <-time.After(testTimeout):
-			t.Fatal("timed out")
+	simulate(t, func(t *testing.T) {
+		o := newObserver(t, longTTL)
+		o.disconnect()
+		for {
+			select {
+			case request := <-o.requests:
+				request.refuse("forbidden")
+			case err := <-o.ended:
+				refusedWith(t, err, "forbidden")
+				return
+			case <-time.After(testTimeout):
+				t.Fatal("timed out")
+			}
 		}
-	}
+	})
 }

@@ -5,6 +5,7 @@ package holdfast
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -313,12 +314,17 @@ func TestTheErrorNamesOverloadAlthoughProbesAreServed(t *testing.T) {
 }
 
 func TestAWaitOutlastsTheTimeoutOnlyIfTheClusterIsOverloaded(t *testing.T) {
-	for status, isGranted := range map[string]bool{"503 Cluster Overloaded": true, "503 Service Unavailable": false} {
+	const unavailable = "503 Service Unavailable\r\nContent-Length: 22\r\n\r\n"
+	for response, isGranted := range map[string]bool{
+		"503 Cluster Overloaded\r\n\r\n":       true,
+		unavailable + `{"error":"overloaded"}`: true,
+		unavailable + "<p>No live backend</p>": false,
+	} {
 		simulate(t, func(t *testing.T) {
 			peer := newScriptedPeerAt(t, "p1.test:1")
 			peer.grants = true
 			client := newSimulatedClient(t, Config{Endpoints: []string{peer.address}}, func(string) *scriptedPeer { return peer })
-			d, admitsFrom := client.link.dialer, time.Now().Add(25*time.Second)
+			d, admitsFrom := client.link.dialer, time.Now().Add(50*time.Second)
 			connect := d.connect
 			d.connect = func(ctx context.Context, network, address string) (net.Conn, error) {
 				if time.Now().After(admitsFrom) {
@@ -327,36 +333,35 @@ func TestAWaitOutlastsTheTimeoutOnlyIfTheClusterIsOverloaded(t *testing.T) {
 				near, far := net.Pipe()
 				go func() {
 					http.ReadRequest(bufio.NewReader(far))
-					fmt.Fprintf(far, "HTTP/1.1 %s\r\n\r\n", status)
+					fmt.Fprintf(far, "HTTP/1.1 %s", response)
 				}()
 				return near, nil
 			}
 			_, err := client.Acquire(background, "a", Wait(time.Minute))
-			equal(t, err == nil, isGranted)
+			if equal(t, err == nil, isGranted); !isGranted {
+				mentions(t, err, `(p1.test:1: the response is "503 Service Unavailable")`)
+			}
 		})
 	}
 }
 
-// As under TLS. Wrong settings end a handshake at once, and a paused peer never does.
-func TestAWaitOutlastsPeersThatCloseQueuedConnections(t *testing.T) {
-	for closesAfter, isGranted := range map[time.Duration]bool{0: false, 8 * time.Second: true, time.Hour: false} {
+// Wrong settings end a handshake at once, and a paused peer never does.
+func TestLateClosesExtendAWaitOnlyUnderTLSAndOnlyThreeTimes(t *testing.T) {
+	for _, it := range []struct {
+		tls         *tls.Config
+		closesAfter time.Duration
+		timeouts    int
+	}{{nil, 8 * time.Second, 1}, {&tls.Config{}, 0, 1}, {&tls.Config{}, 8 * time.Second, 4}, {&tls.Config{}, time.Hour, 1}} {
 		simulate(t, func(t *testing.T) {
-			peer := newScriptedPeerAt(t, "p1.test:1")
-			peer.grants = true
-			client := newSimulatedClient(t, Config{Endpoints: []string{peer.address}}, func(string) *scriptedPeer { return peer })
-			d, began := client.link.dialer, time.Now()
-			connect := d.connect
-			d.connect = func(ctx context.Context, network, address string) (net.Conn, error) {
-				if time.Since(began) > 25*time.Second {
-					return connect(ctx, network, address)
-				}
+			client, began := newSimulatedClient(t, Config{Endpoints: []string{"p1.test:1"}, TLS: it.tls}, nil), time.Now()
+			client.link.dialer.connect = func(context.Context, string, string) (net.Conn, error) {
 				near, far := net.Pipe()
-				time.AfterFunc(closesAfter, func() { far.Close() })
+				time.AfterFunc(it.closesAfter, func() { far.Close() })
 				return near, nil
 			}
-			_, err := client.Acquire(background, "a")
-			equal(t, err == nil, isGranted)
-			equal(t, time.Since(began) > 11*time.Second, isGranted)
+			_, err := client.Acquire(background, "a", Wait(time.Hour))
+			is(t, err, ErrUnavailable)
+			equal(t, int(time.Since(began)/client.config.Timeout), it.timeouts)
 		})
 	}
 }
@@ -395,7 +400,7 @@ func TestAWaitOutlastsTheTimeoutIfItsProcessWasStarved(t *testing.T) {
 	}
 	began := time.Now()
 	_, err = client.Acquire(background, "a", Wait(3*time.Second))
-	mentions(t, err, "this process: overloaded")
+	mentions(t, err, "this process: it waits for the CPU")
 	equal(t, time.Since(began) >= 3*time.Second, true)
 }
 

@@ -55,6 +55,9 @@ func scriptWithFiles(t *testing.T, peer *scriptedPeer, files Files) script {
 	client, err := NewWithFiles(Config{Endpoints: []string{peer.address}, TTL: longTTL, Timeout: longTTL, Logger: log.logger()}, files)
 	must(t, err)
 	beSlowToSuspect(client)
+	if files.CA == "" { // The tests of TLS have sockets.
+		client.link.dialer.connect = connectSimulated
+	}
 	t.Cleanup(func() { peer.takeOver(); client.Close() })
 	return script{peer, client, log}
 }
@@ -74,41 +77,43 @@ func (s script) reconnect() received {
 }
 
 func TestEachConnectionHasTheLastValidTokenOfTheFile(t *testing.T) {
-	t.Parallel()
-	path := written(t, "first\n")
-	s := scriptWithFiles(t, newScriptedPeer(t), Files{Token: path})
-	lease := s.lease("a", 1)
-	expect := func(token string) { t.Helper(); equal(t, string(s.reconnect().AnyToken), `"`+token+`"`) }
-	expect("first")
-	replace(t, path, "second\n")
-	expect("second")
-	replace(t, path, "")
-	expect("second")
-	expect("second")
-	s.log.expect(t, "is empty")
-	must(t, os.Remove(path))
-	expect("second")
-	mentions(t, fmt.Errorf("%s", await(t, s.log)), "cannot be read") // so the same cause was logged once
-	replace(t, path, "third")
-	expect("third")
-	s.client.SetToken("third")
-	replace(t, path, "ignored")
-	expect("third")
-	must(t, lease.Context().Err())
+	simulate(t, func(t *testing.T) {
+		path := written(t, "first\n")
+		s := scriptWithFiles(t, newScriptedPeer(t), Files{Token: path})
+		lease := s.lease("a", 1)
+		expect := func(token string) { t.Helper(); equal(t, string(s.reconnect().AnyToken), `"`+token+`"`) }
+		expect("first")
+		replace(t, path, "second\n")
+		expect("second")
+		replace(t, path, "")
+		expect("second")
+		expect("second")
+		s.log.expect(t, "is empty")
+		must(t, os.Remove(path))
+		expect("second")
+		mentions(t, fmt.Errorf("%s", await(t, s.log)), "cannot be read") // so the same cause was logged once
+		replace(t, path, "third")
+		expect("third")
+		s.client.SetToken("third")
+		replace(t, path, "ignored")
+		expect("third")
+		must(t, lease.Context().Err())
+	})
 }
 
 func TestARefusalOfATokenThatHasSinceBeenReplacedFailsNoCall(t *testing.T) {
-	t.Parallel()
-	path := written(t, "old")
-	s := scriptWithFiles(t, newScriptedPeer(t), Files{Token: path})
-	s.takeOver("hello")
-	acquiring := s.start(background, "a")
-	hello := s.expect("hello")
-	s.takeOver()
-	replace(t, path, "new")
-	hello.refuse("unauthorized")
-	s.expect("acquire").answer(fields{"token": 1})
-	s.granted(acquiring)
+	simulate(t, func(t *testing.T) {
+		path := written(t, "old")
+		s := scriptWithFiles(t, newScriptedPeer(t), Files{Token: path})
+		s.takeOver("hello")
+		acquiring := s.start(background, "a")
+		hello := s.expect("hello")
+		s.takeOver()
+		replace(t, path, "new")
+		hello.refuse("unauthorized")
+		s.expect("acquire").answer(fields{"token": 1})
+		s.granted(acquiring)
+	})
 }
 
 func TestEachConnectionHasTheLastValidCertificatesOfTheFiles(t *testing.T) {

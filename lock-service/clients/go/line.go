@@ -53,17 +53,15 @@ func (s *connections) carry(ctx context.Context, l *line) error {
 	c, err := s.dialer.dial(ctx, l.address, token, s.config.handshakeTimeout(), func(reached stage) {
 		s.update(l, func() {
 			l.stage = max(l.stage, reached)
-			l.isConnected = l.stage == established
+			l.isConnected = l.stage >= established
 		})
 	})
 	s.update(l, func() {
-		wasQueued := l.isConnected && err != errHandshakeTimeout && time.Since(began) >= handshakeQueued
-		if wasQueued || err == errNotAdmitted {
-			s.noteOverloadLocked(l.address, "new connections have to wait")
-			s.search.overloaded(s.now())
-		}
-		if wasQueued && err != nil && err != errNotAdmitted {
-			err = fmt.Errorf("the cluster is overloaded or not answering: %w", err)
+		wasClosed := err != nil && err != errHandshakeTimeout && l.stage == securing
+		if (err == nil || wasClosed) && time.Since(began) >= handshakeQueued {
+			if s.search.overloaded(s.now()); wasClosed {
+				err = fmt.Errorf("closed after a long handshake; the cluster may be overloaded or down: %w", err)
+			}
 		}
 	})
 	if err != nil && token != s.token.current() {
@@ -99,7 +97,7 @@ func (s *connections) welcomedLocked(l *line, c *conn) {
 // it. Only a configured address moves the client to another cluster, and only while no peer of its
 // own serves it: a learned address, or one that a name once had, may have been given to a stranger.
 func (s *connections) admitsLocked(l *line) bool {
-	if l.conn.token != s.token.last() {
+	if l.conn.token != s.token.Load().text {
 		s.endLocked(l, errTokenReplaced)
 		return false
 	}
@@ -204,6 +202,10 @@ func (s *connections) endLocked(l *line, why error) {
 		s.log.debug("disconnected", "address", l.address, "reason", why)
 	}
 	s.troubles[l.address] = why.Error()
+	if refusal := (*connRefusal)(nil); errors.As(why, &refusal) && refusal.Code == "overloaded" {
+		s.noteOverloadLocked(l.address, refusal.Message)
+		s.search.overloaded(s.now())
+	}
 	s.noteTrustLocked(l.address, why)
 	s.search.closed(l.peerConnection)
 	s.wakeByLocked(0)
@@ -216,6 +218,6 @@ func (s *connections) endLocked(l *line, why error) {
 		s.endLocked(s.used, errSilent)
 	}
 	if isRefused && s.used == nil && s.search.firstWelcomed() == nil {
-		s.announceLocked(refusal)
+		s.choice = s.choice.end(refusal)
 	}
 }

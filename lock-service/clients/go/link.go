@@ -33,11 +33,15 @@ func (t *task) start(work func() error) *task {
 		return t
 	}
 	next := &task{done: make(chan struct{})}
-	go func() {
-		next.err = work()
-		close(next.done)
-	}()
+	go func() { next.end(work()) }()
 	return next
+}
+
+// end wakes those who wait for a recurring event, and returns the task of the next one.
+func (t *task) end(err error) *task {
+	t.err = err
+	close(t.done)
+	return &task{done: make(chan struct{})}
 }
 
 // A call is a request and what is known about its attempts.
@@ -46,7 +50,8 @@ type call struct {
 	uncertain bool      // an attempt may have taken effect without a final answer
 	firstSent time.Time // no attempt that can have taken effect was sent before this
 	lastSent  time.Time
-	conn      *conn // of the last attempt
+	conn      *conn  // of the last attempt
+	onReply   func() // or nil
 	// For the calls of a session. enter comes before each attempt, and may close ended.
 	enter func(*conn)
 	ended <-chan struct{}
@@ -58,7 +63,6 @@ func newLink(config *Config, log *logger, files credentials, onEvent func(*conn,
 	l := &link{connections: &connections{
 		config:     config,
 		log:        log,
-		token:      &bearer{token: config.Token, file: files.token},
 		onEvent:    onEvent,
 		times:      newSearchTimes(config),
 		origin:     time.Now(),
@@ -70,6 +74,7 @@ func newLink(config *Config, log *logger, files credentials, onEvent func(*conn,
 		troubles:   map[string]string{},
 		distrusted: map[string]int{},
 	}}
+	l.token.Store(&bearerToken{config.Token, files.token})
 	l.dialer = newDialer(net.DefaultResolver.LookupHost)
 	l.dialer.tls, l.dialer.files = config.TLS, files
 	l.ctx, l.stop = context.WithCancel(context.Background())
@@ -112,6 +117,9 @@ func (l *link) do(ctx context.Context, call *call) (*message, error) {
 			return nil, err
 		}
 		reply := l.attempt(ctx, call, c, l.config.attemptTimeout()<<min(attempt, doublingsMax))
+		if reply != nil && call.onReply != nil {
+			call.onReply()
+		}
 		if reply != nil && (reply.OK || !reply.Retry) {
 			return reply, nil
 		}
@@ -187,7 +195,9 @@ func (l *link) interruption(ctx context.Context, kind error, what string) error 
 }
 
 // hasFiles reports whether credentials can change without a call of the application.
-func (l *link) hasFiles() bool { return l.token.hasFile() || l.dialer.files.certificate != nil }
+func (l *link) hasFiles() bool {
+	return l.token.Load().file != nil || l.dialer.files.certificate != nil
+}
 
 func jitter(duration time.Duration) time.Duration { return duration/2 + rand.N(duration/2) }
 

@@ -44,24 +44,26 @@ func resolvingTo(addresses ...string) func(context.Context, string) ([]string, e
 }
 
 func TestASlowLookupOutlivesItsAttemptAndItsResultIsRemembered(t *testing.T) {
-	s := newScript(t)
-	answers := make(chan []string)
-	s.named("lock.test", func(ctx context.Context, _ string) ([]string, error) {
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		answers := make(chan []string)
+		s.named("lock.test", func(ctx context.Context, _ string) ([]string, error) {
+			select {
+			case addresses := <-answers:
+				return addresses, nil
+			case <-ctx.Done():
+				return nil, ctx.Err()
+			}
+		})
+		_, err := s.client.link.dialer.dial(background, s.client.config.Endpoints[0], "", time.Millisecond, anyStage)
+		mentions(t, err, "the name lookup has not finished")
 		select {
-		case addresses := <-answers:
-			return addresses, nil
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		case answers <- []string{"127.0.0.1"}:
+		case <-time.After(testTimeout):
+			t.Fatal("the lookup ended with the attempt")
 		}
+		s.lease("a", 1) // No further lookup is answered.
 	})
-	_, err := s.client.link.dialer.dial(background, s.client.config.Endpoints[0], "", time.Millisecond, anyStage)
-	mentions(t, err, "the name lookup has not finished")
-	select {
-	case answers <- []string{"127.0.0.1"}:
-	case <-time.After(testTimeout):
-		t.Fatal("the lookup ended with the attempt")
-	}
-	s.lease("a", 1) // No further lookup is answered.
 }
 
 func TestTheAddressesOfANameOutlastAFailedLookupButNotTheName(t *testing.T) {
@@ -102,20 +104,22 @@ func TestEveryAddressOfANameGetsItsTurnAtEveryPort(t *testing.T) {
 }
 
 func TestOneDialPassesTheAddressesOfANameThatRefuse(t *testing.T) {
-	peer := newScriptedPeer(t)
-	_, port, _ := net.SplitHostPort(peer.address)
-	d := newDialer(resolvingTo("::1", "127.0.0.1", "127.0.0.2"))
-	d.connect = func(ctx context.Context, network, address string) (net.Conn, error) {
-		if address != peer.address {
-			return nil, errors.New("connection refused")
+	simulate(t, func(t *testing.T) {
+		peer := newScriptedPeer(t)
+		_, port, _ := net.SplitHostPort(peer.address)
+		d := newDialer(resolvingTo("::1", "127.0.0.1", "127.0.0.2"))
+		d.connect = func(ctx context.Context, network, address string) (net.Conn, error) {
+			if address != peer.address {
+				return nil, errors.New("connection refused")
+			}
+			return connectSimulated(ctx, network, address)
 		}
-		return new(net.Dialer).DialContext(ctx, network, address)
-	}
-	for range 3 {
-		c, err := d.dial(background, "lock.test:"+port, "", testTimeout, anyStage)
-		must(t, err)
-		c.close(ErrClosed)
-	}
+		for range 3 {
+			c, err := d.dial(background, "lock.test:"+port, "", testTimeout, anyStage)
+			must(t, err)
+			c.close(ErrClosed)
+		}
+	})
 }
 
 // A hungListener accepts every other connection without ever answering it.
@@ -134,24 +138,28 @@ func (l hungListener) Accept() (net.Conn, error) {
 }
 
 func TestAHungAddressDoesNotHideTheOthersOfItsName(t *testing.T) {
-	t.Parallel()
-	peer := newScriptedPeerOn(t, hungListener{listen(t, "127.0.0.1:0"), t})
-	client, err := New(Config{Endpoints: []string{peer.address}, TTL: longTTL, Timeout: longTTL})
-	must(t, err)
-	t.Cleanup(func() { client.Close() })
-	s := script{scriptedPeer: peer, client: client}
-	s.named("lock.test", resolvingTo("127.0.0.1", "127.0.0.1"))
-	s.lease("a", 1)
+	simulate(t, func(t *testing.T) {
+		peer := newScriptedPeerOn(t, hungListener{listenSimulated(t, "127.0.0.1:0"), t})
+		client, err := New(Config{Endpoints: []string{peer.address}, TTL: longTTL, Timeout: longTTL})
+		must(t, err)
+		t.Cleanup(func() { client.Close() })
+		client.link.dialer.connect = connectSimulated
+		s := script{scriptedPeer: peer, client: client}
+		s.named("lock.test", resolvingTo("127.0.0.1", "127.0.0.1"))
+		s.lease("a", 1)
+	})
 }
 
 func TestAPeerThatServesOneCallAndClosesCausesNoBusyLoop(t *testing.T) {
-	s := newScript(t)
-	s.lease("a", 1)
-	began := time.Now()
-	for range 6 {
-		s.keepAlive().answer(nil)
-	}
-	equal(t, time.Since(began) >= 5*reconnectMin, true)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		s.lease("a", 1)
+		began := time.Now()
+		for range 6 {
+			s.keepAlive().answer(nil)
+		}
+		equal(t, time.Since(began) >= 5*reconnectMin, true)
+	})
 }
 
 func TestOnlyTheFirstUnknownOutcomeIsRetriedAtOnce(t *testing.T) {
@@ -162,19 +170,21 @@ func TestOnlyTheFirstUnknownOutcomeIsRetriedAtOnce(t *testing.T) {
 
 // As after a rollout: the members' names drop packets, and the load balancer fails once.
 func TestStaleMemberAddressesDoNotOutlastALeaseWithTheDefaultTTL(t *testing.T) {
-	s := newScriptWith(t, 0, 0)
-	for range 9 {
-		stale := listen(t, "127.0.0.1:0").Addr().String()
-		s.set(func() { s.members = append(s.members, fields{"peer": stale, "clientAddress": stale}) })
-	}
-	lease := s.lease("a", 1)
-	s.awaitMembers()
-	s.takeOver("hello", "attach")
-	s.disconnect()
-	s.expect("hello").refuse("unavailable")
-	s.takeOver("attach")
-	s.expect("attach")
-	must(t, lease.Context().Err())
+	simulate(t, func(t *testing.T) {
+		s := newScriptWith(t, 0, 0)
+		for range 9 {
+			stale := listenSimulated(t, "127.0.0.1:0").Addr().String()
+			s.set(func() { s.members = append(s.members, fields{"peer": stale, "clientAddress": stale}) })
+		}
+		lease := s.lease("a", 1)
+		s.awaitMembers()
+		s.takeOver("hello", "attach")
+		s.disconnect()
+		s.expect("hello").refuse("unavailable")
+		s.takeOver("attach")
+		s.expect("attach")
+		must(t, lease.Context().Err())
+	})
 }
 
 func TestThePeerAtTheAddressOfTheLeaderIsUsedOnlyIfItServesTheSameCluster(t *testing.T) {
@@ -182,7 +192,7 @@ func TestThePeerAtTheAddressOfTheLeaderIsUsedOnlyIfItServesTheSameCluster(t *tes
 		cluster string
 		fault   fault
 	}{"cut off": {"one", leaderless}, "of another cluster": {"two", ""}} {
-		t.Run(name, func(t *testing.T) {
+		simulateCase(t, name, func(t *testing.T) {
 			s, other := newScript(t), newScriptedPeer(t)
 			other.set(func() { other.name, other.cluster, other.fault = "p3", it.cluster, it.fault })
 			lease := s.lease("a", 1)
@@ -204,7 +214,7 @@ func TestThePeerAtTheAddressOfTheLeaderIsUsedOnlyIfItServesTheSameCluster(t *tes
 
 func TestAnotherPeerAtTheAddressOfAMemberGetsTheSessionOnlyInTheSameCluster(t *testing.T) {
 	for _, cluster := range []string{"one", "two"} {
-		t.Run(cluster, func(t *testing.T) {
+		simulateCase(t, cluster, func(t *testing.T) {
 			s, other := newScript(t), newScriptedPeer(t)
 			s.set(func() { s.members = []fields{{"peer": "p2", "clientAddress": other.address}} })
 			other.takeOver("hello", "attach")
@@ -225,35 +235,39 @@ func TestAnotherPeerAtTheAddressOfAMemberGetsTheSessionOnlyInTheSameCluster(t *t
 }
 
 func TestANameIsLookedUpAgainWhenItsAddressStopsResponding(t *testing.T) {
-	s := newScriptWith(t, 0, 0)
-	var lookups atomic.Int32
-	port := s.named("lock.test", func(context.Context, string) ([]string, error) {
-		if lookups.Add(1) == 1 {
-			return []string{"127.0.0.2"}, nil
-		}
-		return []string{"127.0.0.1"}, nil
+	simulate(t, func(t *testing.T) {
+		s := newScriptWith(t, 0, 0)
+		var lookups atomic.Int32
+		port := s.named("lock.test", func(context.Context, string) ([]string, error) {
+			if lookups.Add(1) == 1 {
+				return []string{"127.0.0.2"}, nil
+			}
+			return []string{"127.0.0.1"}, nil
+		})
+		listenSimulated(t, "127.0.0.2:"+port)
+		s.lease("a", 1)
 	})
-	listen(t, "127.0.0.2:"+port)
-	s.lease("a", 1)
 }
 
 func TestAnAddressThatANameOnceHadDoesNotLeadToAnotherCluster(t *testing.T) {
-	s := newScript(t)
-	var fails atomic.Bool
-	s.named("lock.test", func(context.Context, string) ([]string, error) {
-		if fails.Load() {
-			return nil, errors.New("no name server")
-		}
-		return []string{"127.0.0.1"}, nil
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		var fails atomic.Bool
+		s.named("lock.test", func(context.Context, string) ([]string, error) {
+			if fails.Load() {
+				return nil, errors.New("no name server")
+			}
+			return []string{"127.0.0.1"}, nil
+		})
+		lease := s.lease("a", 1)
+		fails.Store(true)
+		s.set(func() { s.cluster = "two" })
+		s.disconnect()
+		s.await(func() bool { return len(s.sent("hello")) > 2 })
+		must(t, lease.Context().Err())
+		fails.Store(false)
+		s.assertLost(lease, SessionEnded)
 	})
-	lease := s.lease("a", 1)
-	fails.Store(true)
-	s.set(func() { s.cluster = "two" })
-	s.disconnect()
-	s.await(func() bool { return len(s.sent("hello")) > 2 })
-	must(t, lease.Context().Err())
-	fails.Store(false)
-	s.assertLost(lease, SessionEnded)
 }
 
 func TestTheCertificateMustMatchTheNameNotItsAddress(t *testing.T) {
@@ -272,11 +286,10 @@ func TestTheCertificateMustMatchTheNameNotItsAddress(t *testing.T) {
 	mentions(t, err, "not lock.test")
 }
 
-// The other tests of the search are simulated. This one has sockets, and runs with every version of
-// Go. No assertion in it depends on how soon anything happens.
+// Unlike the other tests of the search, this one runs with every version of Go.
 func TestATryPassesFailedPeersAndKeepsTheLease(t *testing.T) {
 	for _, how := range []fault{hung, cutOff, leaderless} {
-		t.Run(string(how), func(t *testing.T) {
+		simulateCase(t, string(how), func(t *testing.T) {
 			s, failed, next := newScript(t), newScriptedPeer(t), newScriptedPeer(t)
 			*s.client.link.times = *newSearchTimes(s.client.link.config)
 			failed.set(func() { failed.name, failed.fault = "p2", how })

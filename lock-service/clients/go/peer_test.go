@@ -75,6 +75,10 @@ const (
 	refusesToken fault = "refuses the token"
 )
 
+func simulateCase(t *testing.T, name string, test func(*testing.T)) {
+	t.Run(name, func(t *testing.T) { simulate(t, test) })
+}
+
 func listen(t *testing.T, address string) net.Listener {
 	listener, err := net.Listen("tcp", address)
 	must(t, err)
@@ -83,7 +87,7 @@ func listen(t *testing.T, address string) net.Listener {
 }
 
 func newScriptedPeer(t *testing.T) *scriptedPeer {
-	return newScriptedPeerOn(t, listen(t, "127.0.0.1:0"))
+	return newScriptedPeerOn(t, listenSimulated(t, "127.0.0.1:0"))
 }
 
 // newScriptedPeerAt returns a peer that does not listen. Its connections come through serve.

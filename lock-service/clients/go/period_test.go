@@ -198,71 +198,81 @@ func (s script) expectOutcome(outcome RunOutcome) received {
 }
 
 func TestASuccessIsRetriedBeyondTheTimeoutUntilItIsRecorded(t *testing.T) {
-	s := newScriptWith(t, longTTL, 1500*time.Millisecond)
-	done := s.runJob()
-	for range 3 { // Each refusal is followed by a pause of 1 s.
-		s.expectOutcome(RunSucceeded).refuse("limit-exceeded")
-	}
-	request := s.expectOutcome(RunSucceeded)
-	equal(t, len(done), 0)
-	request.answer(nil)
-	must(t, await(t, done))
+	simulate(t, func(t *testing.T) {
+		s := newScriptWith(t, longTTL, 1500*time.Millisecond)
+		done := s.runJob()
+		for range 3 { // Each refusal is followed by a pause of 1 s.
+			s.expectOutcome(RunSucceeded).refuse("limit-exceeded")
+		}
+		request := s.expectOutcome(RunSucceeded)
+		equal(t, len(done), 0)
+		request.answer(nil)
+		must(t, await(t, done))
+	})
 }
 
 func TestTheCallerLearnsWhetherASuccessIsOrMayBeUnrecorded(t *testing.T) {
-	s := newScript(t)
-	done := s.runJob()
-	s.expectOutcome(RunSucceeded).refuse("not-holder")
-	is(t, await(t, done), ErrLeaseLost)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		done := s.runJob()
+		s.expectOutcome(RunSucceeded).refuse("not-holder")
+		is(t, await(t, done), ErrLeaseLost)
 
-	done = s.runJob()
-	s.expectOutcome(RunSucceeded)
-	s.event(fields{"event": "sessionEnded"})
-	err := await(t, done)
-	is(t, err, ErrOutcomeUnknown)
-	mentions(t, err, "may be unrecorded")
+		done = s.runJob()
+		s.expectOutcome(RunSucceeded)
+		s.event(fields{"event": "sessionEnded"})
+		err := await(t, done)
+		is(t, err, ErrOutcomeUnknown)
+		mentions(t, err, "may be unrecorded")
+	})
 }
 
 func TestClosingDoesNotOvertakeASuccess(t *testing.T) {
-	s := newScript(t)
-	done := s.runJob()
-	s.takeOver("closeSession")
-	request := s.expectOutcome(RunSucceeded)
-	closed := inBackground(s.client.Close)
-	request.refuse("forbidden")
-	s.expectOutcome(RunSucceeded).answer(nil)
-	s.expect("closeSession").answer(nil)
-	must(t, errors.Join(await(t, closed), await(t, done)))
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		done := s.runJob()
+		s.takeOver("closeSession")
+		request := s.expectOutcome(RunSucceeded)
+		closed := inBackground(s.client.Close)
+		request.refuse("forbidden")
+		s.expectOutcome(RunSucceeded).answer(nil)
+		s.expect("closeSession").answer(nil)
+		must(t, errors.Join(await(t, closed), await(t, done)))
+	})
 }
 
 func TestTheStartIsTheSameInANewSessionAndSupersededIsAWarning(t *testing.T) {
-	s := newScript(t)
-	var result PeriodResult
-	done := inBackground(func() (err error) {
-		result, err = s.client.OncePer("a", Every("1s", "")).Acquire(background)
-		return err
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		var result PeriodResult
+		done := inBackground(func() (err error) {
+			result, err = s.client.OncePer("a", Every("1s", "")).Acquire(background)
+			return err
+		})
+		first := s.expect("acquire")
+		first.refuse("session-expired")
+		again := s.expect("acquire")
+		equal(t, again.At, first.At)
+		again.answer(fields{"result": "queued"})
+		s.event(fields{"event": "waitEnded", "requestId": again.RequestID, "reason": "cancelled",
+			"skipped": fields{"reason": "superseded", "period": noon}})
+		must(t, await(t, done))
+		equal(t, result.Status, PeriodSuperseded)
+		s.log.expect(t, "very late")
 	})
-	first := s.expect("acquire")
-	first.refuse("session-expired")
-	again := s.expect("acquire")
-	equal(t, again.At, first.At)
-	again.answer(fields{"result": "queued"})
-	s.event(fields{"event": "waitEnded", "requestId": again.RequestID, "reason": "cancelled",
-		"skipped": fields{"reason": "superseded", "period": noon}})
-	must(t, await(t, done))
-	equal(t, result.Status, PeriodSuperseded)
-	s.log.expect(t, "very late")
 }
 
 func TestAGrantThatTheCallerNeverSawIsGivenBack(t *testing.T) {
-	s := newScript(t)
-	ctx, cancel := context.WithCancel(background)
-	go s.client.OncePer("a", BeginningAt(noon)).Acquire(ctx)
-	request := s.expect("acquire")
-	cancel()
-	for ; request.Op != "cancelWait"; request = await(t, s.requests) {
-		request.answer(fields{"result": "queued"})
-	}
-	request.answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 1}}})
-	s.expectOutcome(RunGivenBack).answer(nil)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		ctx, cancel := context.WithCancel(background)
+		go s.client.OncePer("a", BeginningAt(noon)).Acquire(ctx)
+		request := s.expect("acquire")
+		cancel()
+		for ; request.Op != "cancelWait"; request = await(t, s.requests) {
+			request.answer(fields{"result": "queued"})
+		}
+		request.answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 1}}})
+		s.expectOutcome(RunGivenBack).answer(nil)
+	})
 }

@@ -1,10 +1,8 @@
 package holdfast
 
 import (
-	"bufio"
 	"context"
 	"errors"
-	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -36,11 +34,11 @@ type outcome struct {
 func newScript(t *testing.T) script { return newScriptWith(t, longTTL, longTTL) }
 
 func newScriptWith(t *testing.T, ttl, timeout time.Duration) script {
-	t.Parallel()
 	peer := newScriptedPeer(t)
 	log := make(testLog, 1000)
 	client, err := New(Config{Endpoints: []string{peer.address}, TTL: ttl, Timeout: timeout, Logger: log.logger()})
 	must(t, err)
+	client.link.dialer.connect = connectSimulated
 	if ttl == longTTL {
 		beSlowToSuspect(client)
 	}
@@ -58,7 +56,7 @@ func beSlowToSuspect(client *Client) {
 // warmUp has so many requests served that the client follows the leader.
 func (s script) warmUp() {
 	for range warmRequests {
-		_, err := s.client.link.do(background, &call{build: fixed(fields{"op": "keepAlive", "session": probeSession})})
+		_, err := s.client.link.do(background, &call{build: fixed(fields{"op": "keepAlive", "session": testSession})})
 		must(s.t, err)
 	}
 }
@@ -111,32 +109,36 @@ func assertCountedFromSending(t *testing.T, lease *Lease) {
 }
 
 func TestValidityCountsFromTheFirstAttemptToOpenTheSession(t *testing.T) {
-	s := newScript(t)
-	s.takeOver("openSession", "keepAlive")
-	acquiring := s.start(background, "a")
-	first := s.expect("openSession")
-	time.Sleep(delay)
-	s.disconnect()
-	second := s.expect("openSession")
-	equal(t, second.Nonce, first.Nonce)
-	second.answer(fields{"session": testSession, "ttlMillis": longTTL.Milliseconds()})
-	s.expect("acquire").answer(fields{"token": 1})
-	assertCountedFromSending(t, s.granted(acquiring))
-	s.set(func() { equal(t, len(s.sent("keepAlive")), 0) }) // None is due yet.
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		s.takeOver("openSession", "keepAlive")
+		acquiring := s.start(background, "a")
+		first := s.expect("openSession")
+		time.Sleep(delay)
+		s.disconnect()
+		second := s.expect("openSession")
+		equal(t, second.Nonce, first.Nonce)
+		second.answer(fields{"session": testSession, "ttlMillis": longTTL.Milliseconds()})
+		s.expect("acquire").answer(fields{"token": 1})
+		assertCountedFromSending(t, s.granted(acquiring))
+		s.set(func() { equal(t, len(s.sent("keepAlive")), 0) }) // None is due yet.
+	})
 }
 
 func TestASessionThatIsAtRiskWhenItOpensIsNotUsed(t *testing.T) {
-	s := newScript(t)
-	s.takeOver("openSession")
-	acquiring := s.start(background, "a")
-	first := s.expect("openSession")
-	time.Sleep(time.Second * 2 / 3)
-	first.answer(fields{"session": testSession + 1, "ttlMillis": 1000})
-	s.expect("openSession").answer(fields{"session": testSession, "ttlMillis": longTTL.Milliseconds()})
-	request := s.expect("acquire")
-	equal(t, request.Session, testSession)
-	request.answer(fields{"token": 1})
-	s.granted(acquiring)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		s.takeOver("openSession")
+		acquiring := s.start(background, "a")
+		first := s.expect("openSession")
+		time.Sleep(time.Second * 2 / 3)
+		first.answer(fields{"session": testSession + 1, "ttlMillis": 1000})
+		s.expect("openSession").answer(fields{"session": testSession, "ttlMillis": longTTL.Milliseconds()})
+		request := s.expect("acquire")
+		equal(t, request.Session, testSession)
+		request.answer(fields{"token": 1})
+		s.granted(acquiring)
+	})
 }
 
 // keepAlive makes the client send one, and returns it unanswered.
@@ -154,64 +156,74 @@ func (s script) keepAlive() received {
 }
 
 func TestValidityCountsFromTheSendingOfAKeepAliveWhichReportsLosses(t *testing.T) {
-	s := newScript(t)
-	kept, taken := s.lease("a", 1), s.lease("b", 2)
-	keepAlive := s.keepAlive()
-	time.Sleep(delay)
-	keepAlive.answer(fields{"lost": []fields{{"lock": "b", "token": 2, "reason": "forced"}}})
-	s.assertLost(taken, Revoked)
-	assertCountedFromSending(t, kept)
-	equal(t, s.expect("release").Token, 2)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		kept, taken := s.lease("a", 1), s.lease("b", 2)
+		keepAlive := s.keepAlive()
+		time.Sleep(delay)
+		keepAlive.answer(fields{"lost": []fields{{"lock": "b", "token": 2, "reason": "forced"}}})
+		s.assertLost(taken, Revoked)
+		assertCountedFromSending(t, kept)
+		equal(t, s.expect("release").Token, 2)
+	})
 }
 
 func TestALeaseWithoutKeepAlivesIsAtRiskAndThenLost(t *testing.T) {
-	s := newScriptWith(t, 3*time.Second, longTTL)
-	lease := s.lease("a", 1)
-	s.takeOver("keepAlive")
-	await(t, lease.AtRisk())
-	s.assertLost(lease, Expired)
+	simulate(t, func(t *testing.T) {
+		s := newScriptWith(t, 3*time.Second, longTTL)
+		lease := s.lease("a", 1)
+		s.takeOver("keepAlive")
+		await(t, lease.AtRisk())
+		s.assertLost(lease, Expired)
+	})
 }
 
 func TestTheContextReadsTheClockAndStaysCancelled(t *testing.T) {
-	s := newScript(t)
-	lease := s.lease("a", 1)
-	ctx, keepAlive := lease.Context(), s.keepAlive()
-	derived, cancel := context.WithCancel(ctx)
-	defer cancel()
-	lease.hold.session.mu.Lock()
-	lease.hold.session.renewed = lease.hold.session.renewed.Add(-longTTL) // as after a pause of the process
-	lease.hold.session.mu.Unlock()
-	is(t, ctx.Err(), context.Canceled)
-	is(t, context.Cause(derived), ErrLeaseLost)
-	keepAlive.answer(nil)
-	s.assertLost(lease, Expired)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		lease := s.lease("a", 1)
+		ctx, keepAlive := lease.Context(), s.keepAlive()
+		derived, cancel := context.WithCancel(ctx)
+		defer cancel()
+		lease.hold.session.mu.Lock()
+		lease.hold.session.renewed = lease.hold.session.renewed.Add(-longTTL) // as after a pause of the process
+		lease.hold.session.mu.Unlock()
+		is(t, ctx.Err(), context.Canceled)
+		is(t, context.Cause(derived), ErrLeaseLost)
+		keepAlive.answer(nil)
+		s.assertLost(lease, Expired)
+	})
 }
 
 func TestRetriesKeepTheRequestID(t *testing.T) {
-	s := newScript(t)
-	acquiring := s.start(background, "a")
-	first := s.expect("acquire")
-	retry := func() received {
-		request := s.expect("acquire")
-		equal(t, request.RequestID, first.RequestID)
-		return request
-	}
-	s.disconnect()
-	retry().refuse("outcome-unknown")
-	retry().answer(fields{"result": "queued"})
-	s.disconnect()
-	retry().answer(fields{"token": 1, "repeated": true, "held": true})
-	must(t, s.granted(acquiring).Context().Err())
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		acquiring := s.start(background, "a")
+		first := s.expect("acquire")
+		retry := func() received {
+			request := s.expect("acquire")
+			equal(t, request.RequestID, first.RequestID)
+			return request
+		}
+		s.disconnect()
+		retry().refuse("outcome-unknown")
+		retry().answer(fields{"result": "queued"})
+		s.disconnect()
+		retry().answer(fields{"token": 1, "repeated": true, "held": true})
+		must(t, s.granted(acquiring).Context().Err())
+	})
 }
 
 func TestTheAnswerToAnOpenWaitIsNotAcknowledged(t *testing.T) {
-	s := newScript(t)
-	s.lease("c", 1)
-	s.start(background, "a")
-	waiting := s.expect("acquire")
-	waiting.answer(fields{"result": "queued"})
-	s.start(background, "b")
-	equal(t, s.expect("acquire").Acknowledged, waiting.RequestID)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		s.lease("c", 1)
+		s.start(background, "a")
+		waiting := s.expect("acquire")
+		waiting.answer(fields{"result": "queued"})
+		s.start(background, "b")
+		equal(t, s.expect("acquire").Acknowledged, waiting.RequestID)
+	})
 }
 
 func TestAGrantWhoseHoldHasEndedIsNoLease(t *testing.T) {
@@ -220,7 +232,7 @@ func TestAGrantWhoseHoldHasEndedIsNoLease(t *testing.T) {
 		"perhaps":             {"token": 1, "repeated": true},
 		"by an earlier event": {"token": 1},
 	} {
-		t.Run(name, func(t *testing.T) {
+		simulateCase(t, name, func(t *testing.T) {
 			s := newScript(t)
 			acquiring := s.start(background, "a")
 			first := s.expect("acquire")
@@ -242,123 +254,147 @@ func TestAGrantWhoseHoldHasEndedIsNoLease(t *testing.T) {
 }
 
 func TestAGrantMayOvertakeQueuedAndUnknownEventsAreIgnored(t *testing.T) {
-	s := newScript(t)
-	acquiring := s.start(background, "a")
-	request := s.expect("acquire")
-	s.event(fields{"event": "novel", "lock": fields{}})
-	s.event(fields{"event": "granted", "requestId": request.RequestID, "token": 4})
-	request.answer(fields{"result": "queued"})
-	equal(t, s.granted(acquiring).Token(), 4)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		acquiring := s.start(background, "a")
+		request := s.expect("acquire")
+		s.event(fields{"event": "novel", "lock": fields{}})
+		s.event(fields{"event": "granted", "requestId": request.RequestID, "token": 4})
+		request.answer(fields{"result": "queued"})
+		equal(t, s.granted(acquiring).Token(), 4)
+	})
 }
 
 func TestAHoldThatWasTakenDuringADisconnectionIsLost(t *testing.T) {
-	s := newScript(t)
-	kept, taken := s.lease("a", 1), s.lease("b", 2)
-	s.set(func() { s.holds = []fields{{"lock": "a", "token": 1}} })
-	s.disconnect()
-	s.assertLost(taken, Revoked)
-	must(t, kept.Context().Err())
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		kept, taken := s.lease("a", 1), s.lease("b", 2)
+		s.set(func() { s.holds = []fields{{"lock": "a", "token": 1}} })
+		s.disconnect()
+		s.assertLost(taken, Revoked)
+		must(t, kept.Context().Err())
+	})
 }
 
 func TestOmittedLossesAreFoundByChecks(t *testing.T) {
-	s := newScript(t)
-	lease := s.lease("a", 1)
-	s.keepAlive().answer(fields{"lostOmitted": 1})
-	s.expect("check").answer(fields{"current": false, "holders": 0})
-	s.assertLost(lease, Revoked)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		lease := s.lease("a", 1)
+		s.keepAlive().answer(fields{"lostOmitted": 1})
+		s.expect("check").answer(fields{"current": false, "holders": 0})
+		s.assertLost(lease, Revoked)
+	})
 }
 
 func TestACancelledAcquireIsSettledAndItsLateGrantGivenBack(t *testing.T) {
-	s := newScript(t)
-	ctx, cancel := context.WithCancel(background)
-	acquiring := s.start(ctx, "a")
-	request := s.expect("acquire")
-	cancel()
-	is(t, await(t, acquiring).err, context.Canceled)
-	useUp := s.expect("release")
-	equal(t, useUp.RequestID, request.RequestID)
-	useUp.refuse("invalid-request")
-	withdrawal := s.expect("cancelWait")
-	equal(t, withdrawal.RequestID, request.RequestID)
-	withdrawal.answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 5}}, "held": true})
-	equal(t, s.expect("release").Token, 5)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		ctx, cancel := context.WithCancel(background)
+		acquiring := s.start(ctx, "a")
+		request := s.expect("acquire")
+		cancel()
+		is(t, await(t, acquiring).err, context.Canceled)
+		useUp := s.expect("release")
+		equal(t, useUp.RequestID, request.RequestID)
+		useUp.refuse("invalid-request")
+		withdrawal := s.expect("cancelWait")
+		equal(t, withdrawal.RequestID, request.RequestID)
+		withdrawal.answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 5}}, "held": true})
+		equal(t, s.expect("release").Token, 5)
+	})
 }
 
 func TestARefusedRetryFindsTheGrantOfAnEarlierAttempt(t *testing.T) {
-	s := newScript(t)
-	acquiring := s.start(background, "a")
-	s.expect("acquire")
-	s.disconnect()
-	s.expect("acquire").refuse("limit-exceeded")
-	s.expect("release").refuse("invalid-request")
-	s.expect("cancelWait").answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 3}}, "held": true})
-	equal(t, s.granted(acquiring).Token(), 3)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		acquiring := s.start(background, "a")
+		s.expect("acquire")
+		s.disconnect()
+		s.expect("acquire").refuse("limit-exceeded")
+		s.expect("release").refuse("invalid-request")
+		s.expect("cancelWait").answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 3}}, "held": true})
+		equal(t, s.granted(acquiring).Token(), 3)
+	})
 }
 
 func TestABoundedWaitIsWithdrawnIfTheServiceDoesNotEndIt(t *testing.T) {
-	s := newScript(t)
-	acquiring := s.start(background, "a", Wait(50*time.Millisecond))
-	s.expect("acquire").answer(fields{"result": "queued"})
-	s.expect("cancelWait").answer(fields{"outcome": "withdrawn"})
-	is(t, await(t, acquiring).err, ErrBusy)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		acquiring := s.start(background, "a", Wait(50*time.Millisecond))
+		s.expect("acquire").answer(fields{"result": "queued"})
+		s.expect("cancelWait").answer(fields{"outcome": "withdrawn"})
+		is(t, await(t, acquiring).err, ErrBusy)
+	})
 }
 
 func TestAnUnansweredAcquireHasAnUnknownOutcome(t *testing.T) {
-	s := newScriptWith(t, longTTL, 3*time.Second)
-	s.lease("b", 1)
-	is(t, await(t, s.start(background, "a", Wait(0))).err, ErrOutcomeUnknown)
+	simulate(t, func(t *testing.T) {
+		s := newScriptWith(t, longTTL, 3*time.Second)
+		s.lease("b", 1)
+		is(t, await(t, s.start(background, "a", Wait(0))).err, ErrOutcomeUnknown)
+	})
 }
 
 func TestAWaitingAcquireGoesOnInANewSession(t *testing.T) {
-	s := newScript(t)
-	lease, acquiring := s.lease("b", 1), s.start(background, "a")
-	s.expect("acquire").answer(fields{"result": "queued"})
-	s.event(fields{"event": "sessionEnded", "reason": "expired"})
-	s.assertLost(lease, SessionEnded)
-	s.expect("acquire").answer(fields{"token": 2})
-	must(t, s.granted(acquiring).Context().Err())
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		lease, acquiring := s.lease("b", 1), s.start(background, "a")
+		s.expect("acquire").answer(fields{"result": "queued"})
+		s.event(fields{"event": "sessionEnded", "reason": "expired"})
+		s.assertLost(lease, SessionEnded)
+		s.expect("acquire").answer(fields{"token": 2})
+		must(t, s.granted(acquiring).Context().Err())
+	})
 }
 
 func TestAnotherClusterGetsNothingOfTheOldSession(t *testing.T) {
-	s := newScript(t)
-	lease := s.lease("a", 1)
-	s.set(func() { s.cluster = "two" })
-	s.disconnect()
-	s.assertLost(lease, SessionEnded)
-	must(t, s.client.Close())
-	s.set(func() {
-		for _, request := range s.seen {
-			equal(t, request.cluster == "two" && request.Session != 0, false)
-		}
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		lease := s.lease("a", 1)
+		s.set(func() { s.cluster = "two" })
+		s.disconnect()
+		s.assertLost(lease, SessionEnded)
+		must(t, s.client.Close())
+		s.set(func() {
+			for _, request := range s.seen {
+				equal(t, request.cluster == "two" && request.Session != 0, false)
+			}
+		})
 	})
 }
 
 func TestAForgottenReleaseIsSentUnderANewID(t *testing.T) {
-	s := newScript(t)
-	lease, released := s.lease("a", 1), make(chan error)
-	go func() { released <- lease.Release(background) }()
-	first := s.expect("release")
-	is(t, lease.Context().Err(), context.Canceled)
-	first.refuse("request-too-old")
-	second := s.expect("release")
-	equal(t, second.RequestID > first.RequestID, true)
-	second.refuse("not-holder")
-	is(t, await(t, released), ErrOutcomeUnknown)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		lease, released := s.lease("a", 1), make(chan error)
+		go func() { released <- lease.Release(background) }()
+		first := s.expect("release")
+		is(t, lease.Context().Err(), context.Canceled)
+		first.refuse("request-too-old")
+		second := s.expect("release")
+		equal(t, second.RequestID > first.RequestID, true)
+		second.refuse("not-holder")
+		is(t, await(t, released), ErrOutcomeUnknown)
+	})
 }
 
 func TestClosingEndsLeasesAndWaits(t *testing.T) {
-	s := newScript(t)
-	lease, acquiring := s.lease("b", 1), s.start(background, "a")
-	s.expect("acquire")
-	must(t, s.client.Close())
-	s.assertLost(lease, Closed)
-	is(t, await(t, acquiring).err, ErrClosed)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		lease, acquiring := s.lease("b", 1), s.start(background, "a")
+		s.expect("acquire")
+		must(t, s.client.Close())
+		s.assertLost(lease, Closed)
+		is(t, await(t, acquiring).err, ErrClosed)
+	})
 }
 
 func TestARefusedTokenFailsAtOnce(t *testing.T) {
-	s := newScript(t)
-	s.fail(refusesToken)
-	assertRefused(t, await(t, s.start(background, "a")).err, "unauthorized")
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		s.fail(refusesToken)
+		assertRefused(t, await(t, s.start(background, "a")).err, "unauthorized")
+	})
 }
 
 // A lateContext delays the caller that derives a timeout from it.
@@ -373,14 +409,16 @@ func (c lateContext) Deadline() (time.Time, bool) {
 }
 
 func TestARefusalCountsEvenIfItComesBeforeTheCallerWaits(t *testing.T) {
-	s := newScript(t)
-	s.fail(refusesToken)
-	late := lateContext{background, sync.OnceFunc(func() {
-		await(t, s.client.opening.done)
-		s.fail("")
-	})}
-	_, err := s.client.liveSession(late, false)
-	assertRefused(t, err, "unauthorized")
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		s.fail(refusesToken)
+		late := lateContext{background, sync.OnceFunc(func() {
+			await(t, s.client.opening.done)
+			s.fail("")
+		})}
+		_, err := s.client.liveSession(late, false)
+		assertRefused(t, err, "unauthorized")
+	})
 }
 
 func assertRefused(t *testing.T, err error, text string) {
@@ -403,41 +441,33 @@ func TestAServerThatIsNoPeerIsNamedWithTheCause(t *testing.T) {
 	assertRefused(t, err, address+`: not a Holdfast client port; the response is "404`)
 }
 
-func TestARefusalForOverloadDoesNotBlameThePort(t *testing.T) {
-	near, far := net.Pipe()
-	go func() {
-		http.ReadRequest(bufio.NewReader(far))
-		io.WriteString(far, "HTTP/1.1 503 Cluster Overloaded\r\n\r\n")
-	}()
-	_, err := newConn(background, near, "a:1", "")
-	mentions(t, err, "the cluster is overloaded")
-}
-
 func TestBadArgumentsAreNamed(t *testing.T) {
-	s := newScript(t)
-	configure := func(config Config) error { _, err := New(config); return err }
-	acquire := func(name string, options ...Option) error { return await(t, s.start(background, name, options...)).err }
-	acquireAll := func(names []string, options ...Option) error {
-		_, err := s.client.AcquireAll(background, names, options...)
-		return err
-	}
-	_, lead := worker()
-	for text, err := range map[string]error{
-		"from 1ms to 365 days":      acquire("a", MaxHold(0)),
-		"1 to 256 distinct names":   acquireAll(nil),
-		"at once must be exclusive": acquireAll([]string{"a", "b"}, Shared()),
-		"lock must be exclusive":    s.client.Lead(background, "a", "", lead, Shared()),
-		"must not be nil":           s.client.Run(background, "a", nil),
-		"at least one":              configure(Config{}),
-		`it is "http://a:1"`:        configure(Config{Endpoints: []string{"http://a:1"}}),
-		`it is "a:70000"`:           configure(Config{Endpoints: []string{"a:70000"}}),
-		"TTL must be from":          configure(Config{Endpoints: []string{"a"}, TTL: 10}),
-		"1 to 512 bytes":            acquire(""),
-		"not valid UTF-8":           acquire("\xff"),
-		"must not be negative":      acquire("a", Wait(-1)),
-		"permits is 3, limit 2":     acquire("a", Semaphore(2, 3)),
-		"are mutually exclusive":    acquire("a", Semaphore(2, 1), Shared()),
-	} {
-		assertRefused(t, err, text)
-	}
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		configure := func(config Config) error { _, err := New(config); return err }
+		acquire := func(name string, options ...Option) error { return await(t, s.start(background, name, options...)).err }
+		acquireAll := func(names []string, options ...Option) error {
+			_, err := s.client.AcquireAll(background, names, options...)
+			return err
+		}
+		_, lead := worker()
+		for text, err := range map[string]error{
+			"from 1ms to 365 days":      acquire("a", MaxHold(0)),
+			"1 to 256 distinct names":   acquireAll(nil),
+			"at once must be exclusive": acquireAll([]string{"a", "b"}, Shared()),
+			"lock must be exclusive":    s.client.Lead(background, "a", "", lead, Shared()),
+			"must not be nil":           s.client.Run(background, "a", nil),
+			"at least one":              configure(Config{}),
+			`it is "http://a:1"`:        configure(Config{Endpoints: []string{"http://a:1"}}),
+			`it is "a:70000"`:           configure(Config{Endpoints: []string{"a:70000"}}),
+			"TTL must be from":          configure(Config{Endpoints: []string{"a"}, TTL: 10}),
+			"1 to 512 bytes":            acquire(""),
+			"not valid UTF-8":           acquire("\xff"),
+			"must not be negative":      acquire("a", Wait(-1)),
+			"permits is 3, limit 2":     acquire("a", Semaphore(2, 3)),
+			"are mutually exclusive":    acquire("a", Semaphore(2, 1), Shared()),
+		} {
+			assertRefused(t, err, text)
+		}
+	})
 }

@@ -4,10 +4,14 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
 const marksMax = 8 // keep-alives that a session remembers, which span more than two TTLs
+
+// The service forgets a response once the session has so many with higher request ids.
+const responsesRemembered = 1024
 
 // A mark says that the log ended at an index after a moment, so every later grant is younger.
 type mark struct {
@@ -24,6 +28,7 @@ type session struct {
 	ttl     time.Duration
 	ended   chan struct{}
 	need    *need
+	window  chan struct{} // one element for each request id from the lowest unanswered one
 	// Close cancels closing, and so withdraws the acquires of periods.
 	closing    context.Context
 	beginClose context.CancelFunc
@@ -40,10 +45,9 @@ type session struct {
 	unconfirmed      map[grant]bool // holds of lost leases that the application has yet to release
 	pending          map[int64]*acquisition
 	releases         map[grant]*release
-	periodRequests   map[chan struct{}]bool // each is closed when its acquire has a lease, a release or no grant
-	lastNumber       int64
-	openNumbers      map[int64]bool
-	lowestOpen       int64
+	periodRequests   sync.WaitGroup // each is done when it has a lease, a release or no grant
+	lastNumber       atomic.Int64
+	answered, closed numberSet
 }
 
 func startSession(l *link, opened *message, c *conn, sent time.Time) *session {
@@ -59,9 +63,9 @@ func startSession(l *link, opened *message, c *conn, sent time.Time) *session {
 		unconfirmed: map[grant]bool{},
 		pending:     map[int64]*acquisition{},
 		releases:    map[grant]*release{},
-		openNumbers: map[int64]bool{},
+		window:      make(chan struct{}, responsesRemembered),
 	}
-	s.periodRequests = map[chan struct{}]bool{}
+	s.answered.higher, s.closed.higher = map[int64]bool{}, map[int64]bool{}
 	s.closing, s.beginClose = context.WithCancel(context.Background())
 	s.need = l.need(s.keepAliveDeadline())
 	go func() {
@@ -275,29 +279,57 @@ func (s *session) event(c *conn, event *message) {
 	}
 }
 
-// openNumber returns a new request id. The service keeps its answer until closeNumber.
-func (s *session) openNumber() int64 {
+// A numberSet has all request ids up to one, and some higher ones.
+type numberSet struct {
+	upTo   int64
+	higher map[int64]bool
+}
+
+// add returns by how much upTo has risen.
+func (n *numberSet) add(number int64) (risen int) {
+	if number > n.upTo {
+		n.higher[number] = true
+	}
+	for ; n.higher[n.upTo+1]; risen++ {
+		n.upTo++
+		delete(n.higher, n.upTo)
+	}
+	return risen
+}
+
+// openNumber waits for a request id inside the window. The service keeps its answer until closeNumber.
+func (s *session) openNumber(ctx context.Context) (int64, error) {
+	select {
+	case s.window <- struct{}{}:
+		return s.lastNumber.Add(1), nil
+	case <-s.ended:
+		return 0, errSessionEnded
+	case <-ctx.Done():
+		return 0, s.link.interrupted(ctx, false)
+	}
+}
+
+// slide moves the window to the lowest request that is still unanswered.
+func (s *session) slide(answered int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.lastNumber++
-	s.openNumbers[s.lastNumber] = true
-	return s.lastNumber
+	for range s.answered.add(answered) {
+		<-s.window
+	}
 }
 
 func (s *session) closeNumber(number int64) {
+	s.slide(number)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.openNumbers, number)
+	s.closed.add(number)
 }
 
 // numbered adds the session and an open request id to a request.
 func (s *session) numbered(number int64, request fields) fields {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for s.lowestOpen < number && !s.openNumbers[s.lowestOpen] {
-		s.lowestOpen++
-	}
-	request["session"], request["requestId"], request["acknowledged"] = s.id, number, s.lowestOpen
+	request["session"], request["requestId"], request["acknowledged"] = s.id, number, s.closed.upTo+1
 	return request
 }
 
@@ -313,7 +345,10 @@ func (s *session) do(ctx context.Context, call *call) (*message, error) {
 
 // doNumbered sends a request under a new id, and reports whether an attempt has no final answer.
 func (s *session) doNumbered(ctx context.Context, request fields) (*message, bool, error) {
-	number := s.openNumber()
+	number, err := s.openNumber(ctx)
+	if err != nil {
+		return nil, false, err
+	}
 	defer s.closeNumber(number)
 	call := &call{build: func() fields { return s.numbered(number, request) }}
 	reply, err := s.do(ctx, call)

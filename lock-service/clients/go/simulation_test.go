@@ -7,8 +7,12 @@ package holdfast
 
 import (
 	"context"
+	"errors"
 	"net"
+	"net/netip"
 	"runtime/debug"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,6 +24,56 @@ func simulate(t *testing.T, test func(*testing.T)) {
 	// The finalizer of a lease would see the real time, and end the session.
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	synctest.Test(t, test)
+}
+
+// A pipeListener stands in for a socket, on which a wait would stop virtual time.
+type pipeListener struct {
+	address net.Addr
+	backlog chan net.Conn
+	closed  chan struct{}
+}
+
+var (
+	pipeListeners sync.Map // by address
+	lastPipePort  atomic.Uint32
+)
+
+func (l pipeListener) Addr() net.Addr { return l.address }
+
+func (l pipeListener) Accept() (net.Conn, error) {
+	select {
+	case socket := <-l.backlog:
+		return socket, nil
+	case <-l.closed:
+		return nil, net.ErrClosed
+	}
+}
+
+func (l pipeListener) Close() error {
+	pipeListeners.Delete(l.address.String())
+	close(l.closed)
+	return nil
+}
+
+func listenSimulated(t *testing.T, address string) net.Listener {
+	at := net.TCPAddrFromAddrPort(netip.MustParseAddrPort(address))
+	if at.Port == 0 {
+		at.Port = 1 + int(lastPipePort.Add(1)%65535)
+	}
+	l := pipeListener{at, make(chan net.Conn, 100), make(chan struct{})}
+	pipeListeners.Store(at.String(), l)
+	t.Cleanup(func() { l.Close() })
+	return l
+}
+
+func connectSimulated(_ context.Context, _, address string) (net.Conn, error) {
+	l, isOpen := pipeListeners.Load(address)
+	if !isOpen {
+		return nil, errors.New("connection refused")
+	}
+	near, far := net.Pipe()
+	l.(pipeListener).backlog <- far
+	return near, nil
 }
 
 // newSimulatedClient returns a client whose connections are pipes to the peers that route chooses.

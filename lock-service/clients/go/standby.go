@@ -14,6 +14,7 @@ import (
 const (
 	standbyPauseFirst = 200 * time.Millisecond
 	standbyPauseMax   = 5 * time.Second
+	slowRetriesMax    = 3 // A slow handshake may also be that of a proxy whose peers are down.
 )
 
 // StandBy makes the wait of a [PeriodLock] cover an unavailable service as well as a busy lock. For as
@@ -24,13 +25,17 @@ func StandBy() Option { return func(t *terms) { t.standsBy = true } }
 // A standby paces the retries of one acquire. Without [StandBy], only overload is retried.
 type standby struct {
 	*terms
-	link     *link
-	failures int
+	link                  *link
+	failures, slowRetries int
 }
 
 // pauseAfter is false, without a pause, if the failure is final.
 func (s *standby) pauseAfter(ctx context.Context, err error) bool {
-	if !s.standsBy && !(errors.Is(err, ErrUnavailable) && s.link.isOverloaded()) {
+	refused, slow := s.link.overloadSigns()
+	if !refused {
+		s.slowRetries++
+	}
+	if !s.standsBy && !(errors.Is(err, ErrUnavailable) && (refused || slow && s.slowRetries <= slowRetriesMax)) {
 		return false
 	}
 	pause := jitter(doubled(standbyPauseFirst, s.failures+1, standbyPauseMax))
@@ -68,9 +73,7 @@ func (s *connections) noteTrustLocked(address string, why error) {
 	s.distrusted[address]++
 	mayServe := func(address string) bool { return s.distrusted[address] < s.dialer.turnsOf(address) }
 	if s.used == nil && !slices.ContainsFunc(s.config.Endpoints, mayServe) {
-		s.distrust.err = &RefusedError{"unauthorized", fmt.Sprintf("a certificate was refused (%s: %v)", address, why)}
-		close(s.distrust.done)
-		s.distrust = &task{done: make(chan struct{})}
+		s.distrust = s.distrust.end(&RefusedError{"unauthorized", fmt.Sprintf("a certificate was refused (%s: %v)", address, why)})
 	}
 }
 

@@ -28,63 +28,69 @@ func (s script) offer(acquire received, token int64) received {
 }
 
 func TestFailuresEndInOneRunOfTheSamePeriodAndOneWarning(t *testing.T) {
-	s := newScript(t)
-	done := s.runHourly(background, StandBy())
-	first := s.expect("acquire")
-	s.offer(first, 1).refuse("session-expired")
-	last := s.expect("acquire")
-	for i, code := range []string{"outcome-unknown", "not-holder", "outcome-unknown"} {
-		s.offer(last, int64(10+i)).answer(fields{"ok": false, "error": code, "definite": code == "not-holder"})
-		for range 2 {
-			if request := await(t, s.requests); request.Op == "acquire" {
-				last = request
-			} else {
-				equal(t, request.Outcome, RunGivenBack)
-				request.answer(nil)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		done := s.runHourly(background, StandBy())
+		first := s.expect("acquire")
+		s.offer(first, 1).refuse("session-expired")
+		last := s.expect("acquire")
+		for i, code := range []string{"outcome-unknown", "not-holder", "outcome-unknown"} {
+			s.offer(last, int64(10+i)).answer(fields{"ok": false, "error": code, "definite": code == "not-holder"})
+			for range 2 {
+				if request := await(t, s.requests); request.Op == "acquire" {
+					last = request
+				} else {
+					equal(t, request.Outcome, RunGivenBack)
+					request.answer(nil)
+				}
 			}
 		}
-	}
-	equal(t, last.At, first.At)
-	s.offer(last, 3).answer(fields{"result": "started"})
-	release := s.expectOutcome(RunSucceeded)
-	release.answer(nil)
-	equal(t, release.Token, 3)
-	must(t, errors.Join(await(t, done), s.client.Close()))
-	s.log.expect(t, "standing by")
-	for len(s.log) > 0 {
-		equal(t, strings.Contains(<-s.log, "standing by"), false)
-	}
+		equal(t, last.At, first.At)
+		s.offer(last, 3).answer(fields{"result": "started"})
+		release := s.expectOutcome(RunSucceeded)
+		release.answer(nil)
+		equal(t, release.Token, 3)
+		must(t, errors.Join(await(t, done), s.client.Close()))
+		s.log.expect(t, "standing by")
+		for len(s.log) > 0 {
+			equal(t, strings.Contains(<-s.log, "standing by"), false)
+		}
+	})
 }
 
 func TestAnImmediateGrantIsConfirmedFromLevelTen(t *testing.T) {
-	for _, level := range []int{8, 9, 10} {
-		request := fields{}
-		(&terms{period: BeginningAt(noon).ofCall()}).addJobTo(request, level)
-		equal(t, request["confirmsStart"] == true, level >= 9)
-		equal(t, request["confirmsEveryStart"] == true, level >= 10)
-	}
-	s := newScript(t)
-	done := s.runHourly(background, MaxAttempts(1))
-	s.expect("acquire").answer(fields{"token": 1, "period": noon, "attempt": 1, "unconfirmed": true})
-	s.expect("start").answer(fields{"result": "started"})
-	s.expectOutcome(RunSucceeded).answer(nil)
-	must(t, await(t, done))
+	simulate(t, func(t *testing.T) {
+		for _, level := range []int{8, 9, 10} {
+			request := fields{}
+			(&terms{period: BeginningAt(noon).ofCall()}).addJobTo(request, level)
+			equal(t, request["confirmsStart"] == true, level >= 9)
+			equal(t, request["confirmsEveryStart"] == true, level >= 10)
+		}
+		s := newScript(t)
+		done := s.runHourly(background, MaxAttempts(1))
+		s.expect("acquire").answer(fields{"token": 1, "period": noon, "attempt": 1, "unconfirmed": true})
+		s.expect("start").answer(fields{"result": "started"})
+		s.expectOutcome(RunSucceeded).answer(nil)
+		must(t, await(t, done))
+	})
 }
 
 func TestAStartBeyondTheGraceOfThePeersFiringIsAWarning(t *testing.T) {
 	check := func(t *testing.T, late time.Duration, warnings int, options ...Option) {
-		s := newScript(t)
-		job := s.client.OncePer("a", Cron("* * * * *", "").At(noon.Add(late)))
-		run := func() error { _, err := job.Run(background, succeeds, options...); return err }
-		done := inBackground(func() error { return errors.Join(run(), run()) })
-		s.expect("acquire").answer(grantOfNoon())
-		s.expectOutcome(RunSucceeded).answer(nil)
-		s.expect("acquire").answer(fields{"result": "skipped", "reason": "done", "period": noon})
-		must(t, errors.Join(await(t, done), s.client.Close()))
-		for len(s.log) > 0 {
-			warnings -= strings.Count(<-s.log, "firing=2024-03-30T12:00:00")
-		}
-		equal(t, warnings, 0)
+		simulate(t, func(t *testing.T) {
+			s := newScript(t)
+			job := s.client.OncePer("a", Cron("* * * * *", "").At(noon.Add(late)))
+			run := func() error { _, err := job.Run(background, succeeds, options...); return err }
+			done := inBackground(func() error { return errors.Join(run(), run()) })
+			s.expect("acquire").answer(grantOfNoon())
+			s.expectOutcome(RunSucceeded).answer(nil)
+			s.expect("acquire").answer(fields{"result": "skipped", "reason": "done", "period": noon})
+			must(t, errors.Join(await(t, done), s.client.Close()))
+			for len(s.log) > 0 {
+				warnings -= strings.Count(<-s.log, "firing=2024-03-30T12:00:00")
+			}
+			equal(t, warnings, 0)
+		})
 	}
 	t.Run("punctual", func(t *testing.T) { check(t, 5*time.Minute, 0) })
 	t.Run("late", func(t *testing.T) { check(t, 5*time.Minute+time.Second, 2) })
@@ -92,29 +98,37 @@ func TestAStartBeyondTheGraceOfThePeersFiringIsAWarning(t *testing.T) {
 }
 
 func TestOnlyAStandbyWithTimeLeftOutlastsAnAbsentService(t *testing.T) {
-	s := newScriptWith(t, longTTL, 50*time.Millisecond)
-	s.fail(leaderless)
-	ctx, cancel := context.WithCancel(background)
-	defer cancel()
-	cancelled, closed := s.runHourly(ctx, StandBy()), s.runHourly(background, StandBy())
-	s.log.expect(t, "standing by")
-	s.log.expect(t, "standing by")
-	for _, options := range [][]Option{{Wait(time.Hour)}, {StandBy(), Wait(delay)}, {StandBy(), Wait(0)}} {
-		is(t, await(t, s.runHourly(background, options...)), ErrUnavailable)
-	}
-	cancel()
-	is(t, await(t, cancelled), context.Canceled)
-	must(t, s.client.Close())
-	is(t, await(t, closed), ErrClosed)
+	simulate(t, func(t *testing.T) {
+		s := newScriptWith(t, longTTL, 50*time.Millisecond)
+		s.fail(leaderless)
+		ctx, cancel := context.WithCancel(background)
+		defer cancel()
+		cancelled, closed := s.runHourly(ctx, StandBy()), s.runHourly(background, StandBy())
+		s.log.expect(t, "standing by")
+		s.log.expect(t, "standing by")
+		for _, options := range [][]Option{{Wait(time.Hour)}, {StandBy(), Wait(delay)}, {StandBy(), Wait(0)}} {
+			is(t, await(t, s.runHourly(background, options...)), ErrUnavailable)
+		}
+		cancel()
+		is(t, await(t, cancelled), context.Canceled)
+		must(t, s.client.Close())
+		is(t, await(t, closed), ErrClosed)
+	})
 }
 
 func TestWhatNoRetryCanCureFailsAStandbyAtOnce(t *testing.T) {
-	s := newScript(t)
-	for _, code := range []string{"forbidden", "invalid-request", "limit-exceeded"} {
-		done := s.runHourly(background, StandBy())
-		s.expect("acquire").refuse(code)
-		mentions(t, await(t, done), code)
-	}
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		for _, code := range []string{"forbidden", "invalid-request", "limit-exceeded"} {
+			done := s.runHourly(background, StandBy())
+			s.expect("acquire").refuse(code)
+			mentions(t, await(t, done), code)
+		}
+	})
+}
+
+func TestARefusedCertificateFailsAStandbyAtOnce(t *testing.T) {
+	t.Parallel()
 	ca, key := selfSigned(t, "peer")
 	stranger, _ := selfSigned(t, "stranger")
 	pair, err := tls.X509KeyPair([]byte(ca), []byte(key))
@@ -128,97 +142,129 @@ func TestWhatNoRetryCanCureFailsAStandbyAtOnce(t *testing.T) {
 }
 
 func TestAdvisoryFieldsGoOnlyToAPeerThatKnowsThem(t *testing.T) {
-	s := newScript(t)
-	s.set(func() { s.level = 9 })
-	done := s.runHourly(background, RetryDelay(time.Minute), LateAfter(2*time.Second))
-	equal(t, s.expect("acquire").jobFields, jobFields{"@hourly", 60_000, 2000, true})
-	s.set(func() { s.level = 8 })
-	s.disconnect()
-	request := s.expect("acquire")
-	equal(t, request.jobFields, jobFields{"@hourly", 60_000, 0, false})
-	request.refuse("invalid-request")
-	s.expect("release").refuse("not-holder")
-	mentions(t, await(t, done), "too old for Cron")
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		s.set(func() { s.level = 9 })
+		done := s.runHourly(background, RetryDelay(time.Minute), LateAfter(2*time.Second))
+		equal(t, s.expect("acquire").jobFields, jobFields{"@hourly", 60_000, 2000, true})
+		s.set(func() { s.level = 8 })
+		s.disconnect()
+		request := s.expect("acquire")
+		equal(t, request.jobFields, jobFields{"@hourly", 60_000, 0, false})
+		request.refuse("invalid-request")
+		s.expect("release").refuse("not-holder")
+		mentions(t, await(t, done), "too old for Cron")
+	})
 }
 
 func TestAStandbyThatIsStoppedDuringItsStartGivesThePeriodBack(t *testing.T) {
-	s := newScript(t)
-	ctx, cancel := context.WithCancel(background)
-	done := s.runHourly(ctx, StandBy())
-	start := s.offer(s.expect("acquire"), 1)
-	cancel()
-	start.answer(fields{"result": "started"})
-	s.expectOutcome(RunGivenBack).answer(nil)
-	is(t, await(t, done), context.Canceled)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		ctx, cancel := context.WithCancel(background)
+		done := s.runHourly(ctx, StandBy())
+		start := s.offer(s.expect("acquire"), 1)
+		cancel()
+		start.answer(fields{"result": "started"})
+		s.expectOutcome(RunGivenBack).answer(nil)
+		is(t, await(t, done), context.Canceled)
+	})
 }
 
 func TestCloseGivesBackAGrantInFlight(t *testing.T) {
-	s := newScript(t)
-	s.takeOver("closeSession")
-	done := s.runHourly(background, Wait(0))
-	s.expect("acquire")
-	closed := inBackground(s.client.Close)
-	s.expect("release").refuse("invalid-request")
-	s.expect("cancelWait").answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 1}},
-		"held": true, "period": noon, "attempt": 1})
-	s.expectOutcome(RunGivenBack).answer(nil)
-	s.expect("closeSession").answer(nil)
-	must(t, await(t, closed))
-	is(t, await(t, done), ErrClosed)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		s.takeOver("closeSession")
+		done := s.runHourly(background, Wait(0))
+		s.expect("acquire")
+		closed := inBackground(s.client.Close)
+		s.expect("release").refuse("invalid-request")
+		s.expect("cancelWait").answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 1}},
+			"held": true, "period": noon, "attempt": 1})
+		s.expectOutcome(RunGivenBack).answer(nil)
+		s.expect("closeSession").answer(nil)
+		must(t, await(t, closed))
+		is(t, await(t, done), ErrClosed)
+	})
+}
+
+func TestCloseWithdrawsAStandbyAcrossAFailover(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		s.takeOver("closeSession")
+		s.runHourly(background, StandBy())
+		s.expect("acquire")
+		closed := inBackground(s.client.Close)
+		s.expect("release").refuse("outcome-unknown")
+		s.expect("release")
+		s.disconnect()
+		s.expect("release").refuse("invalid-request")
+		s.expect("cancelWait").refuse("outcome-unknown")
+		s.expect("cancelWait").answer(fields{"outcome": "cancelled"})
+		s.expect("closeSession").answer(nil)
+		must(t, await(t, closed))
+	})
 }
 
 func TestCloseGivesBackAStartThatIsBeingConfirmed(t *testing.T) {
-	s := newScript(t)
-	s.takeOver("closeSession")
-	done := s.runHourly(background, StandBy())
-	s.offer(s.expect("acquire"), 1)
-	closed := inBackground(s.client.Close)
-	s.expectOutcome(RunGivenBack).answer(nil)
-	s.expect("closeSession").answer(nil)
-	must(t, await(t, closed))
-	is(t, await(t, done), ErrClosed)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		s.takeOver("closeSession")
+		done := s.runHourly(background, StandBy())
+		s.offer(s.expect("acquire"), 1)
+		closed := inBackground(s.client.Close)
+		s.expectOutcome(RunGivenBack).answer(nil)
+		s.expect("closeSession").answer(nil)
+		must(t, await(t, closed))
+		is(t, await(t, done), ErrClosed)
+	})
 }
 
 func TestCloseWithAGrantInFlightEndsWithoutAnAnswer(t *testing.T) {
-	s := newScriptWith(t, longTTL, 1500*time.Millisecond)
-	s.takeOver("closeSession")
-	done := s.runHourly(background, StandBy())
-	s.expect("acquire")
-	equal(t, isCurable(await(t, inBackground(s.client.Close))), true)
-	is(t, await(t, done), ErrClosed)
+	simulate(t, func(t *testing.T) {
+		s := newScriptWith(t, longTTL, 1500*time.Millisecond)
+		s.takeOver("closeSession")
+		done := s.runHourly(background, StandBy())
+		s.expect("acquire")
+		equal(t, isCurable(await(t, inBackground(s.client.Close))), true)
+		is(t, await(t, done), ErrClosed)
+	})
 }
 
 func TestAGrantThatEndsAWaitIsConfirmedToo(t *testing.T) {
-	s := newScript(t)
-	done := s.runHourly(background)
-	s.expect("acquire").answer(fields{"result": "queued"})
-	s.disconnect()
-	s.expect("acquire").refuse("limit-exceeded")
-	request := await(t, s.requests)
-	for ; request.Op != "cancelWait"; request = await(t, s.requests) {
-		request.answer(fields{"result": "queued"})
-	}
-	request.answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 1}},
-		"held": true, "period": noon, "attempt": 1, "unconfirmed": true})
-	s.expect("start").answer(fields{"result": "started"})
-	s.expectOutcome(RunSucceeded).answer(nil)
-	must(t, await(t, done))
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		done := s.runHourly(background)
+		s.expect("acquire").answer(fields{"result": "queued"})
+		s.disconnect()
+		s.expect("acquire").refuse("limit-exceeded")
+		request := await(t, s.requests)
+		for ; request.Op != "cancelWait"; request = await(t, s.requests) {
+			request.answer(fields{"result": "queued"})
+		}
+		request.answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 1}},
+			"held": true, "period": noon, "attempt": 1, "unconfirmed": true})
+		s.expect("start").answer(fields{"result": "started"})
+		s.expectOutcome(RunSucceeded).answer(nil)
+		must(t, await(t, done))
+	})
 }
 
 func TestWorkWhoseOutcomeMayBeUnintendedGetsAWarning(t *testing.T) {
-	s := newScript(t)
-	ctx, cancel := context.WithCancel(background)
-	defer cancel()
-	check := func(outcome RunOutcome, warning string, work func(context.Context, *Lease) error) {
-		done := inBackground(func() error {
-			_, err := s.client.OncePer("a", BeginningAt(noon)).Run(ctx, work)
-			return err
-		})
-		s.expect("acquire").answer(grantOfNoon())
-		s.expectOutcome(outcome).answer(nil)
-		must(t, await(t, done))
-		s.log.expect(t, warning)
-	}
-	check(RunFailed, "its own lease", func(_ context.Context, lease *Lease) error { return lease.Release(background) })
-	check(RunSucceeded, "after its context ended", func(context.Context, *Lease) error { cancel(); return nil })
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		ctx, cancel := context.WithCancel(background)
+		defer cancel()
+		check := func(outcome RunOutcome, warning string, work func(context.Context, *Lease) error) {
+			done := inBackground(func() error {
+				_, err := s.client.OncePer("a", BeginningAt(noon)).Run(ctx, work)
+				return err
+			})
+			s.expect("acquire").answer(grantOfNoon())
+			s.expectOutcome(outcome).answer(nil)
+			must(t, await(t, done))
+			s.log.expect(t, warning)
+		}
+		check(RunFailed, "its own lease", func(_ context.Context, lease *Lease) error { return lease.Release(background) })
+		check(RunSucceeded, "after its context ended", func(context.Context, *Lease) error { cancel(); return nil })
+	})
 }

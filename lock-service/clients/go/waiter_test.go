@@ -122,7 +122,7 @@ func TestAWaiterIsNotNamedWhileItHasALeftover(t *testing.T) {
 			nest(ctx, s.client, []string{"queued"}, nothing, Wait(time.Millisecond))
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
+		simulateCase(t, name, func(t *testing.T) {
 			s := newScriptWith(t, longTTL, 3*time.Second)
 			next := make(chan struct{})
 			go nest(background, s.client, []string{"outer"}, func(ctx context.Context) error {
@@ -168,40 +168,44 @@ func TestAWaiterIsNotNamedWhileItHasALeftover(t *testing.T) {
 }
 
 func TestAnEarlierPeerIsBelievedOnlyIfABlockWaitsForItself(t *testing.T) {
-	s := newScript(t)
-	deadlock := func(links int) fields {
-		return fields{"ok": false, "error": "deadlock", "definite": true, "cycle": make([]string, links)}
-	}
-	done := inBackground(func() error { return nest(background, s.client, []string{"a"}, nothing) })
-	s.expect("acquire").answer(deadlock(1))
-	is(t, await(t, done), ErrDeadlock)
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		deadlock := func(links int) fields {
+			return fields{"ok": false, "error": "deadlock", "definite": true, "cycle": make([]string, links)}
+		}
+		done := inBackground(func() error { return nest(background, s.client, []string{"a"}, nothing) })
+		s.expect("acquire").answer(deadlock(1))
+		is(t, await(t, done), ErrDeadlock)
 
-	done = inBackground(func() error { return nest(background, s.client, []string{"a"}, nothing) })
-	s.expect("acquire").answer(deadlock(2))
-	again := s.expect("acquire")
-	equal(t, again.Waiter, "")
-	again.answer(fields{"token": 1})
-	s.expect("release").answer(nil)
-	must(t, await(t, done))
-	s.log.expect(t, "possible deadlock")
+		done = inBackground(func() error { return nest(background, s.client, []string{"a"}, nothing) })
+		s.expect("acquire").answer(deadlock(2))
+		again := s.expect("acquire")
+		equal(t, again.Waiter, "")
+		again.answer(fields{"token": 1})
+		s.expect("release").answer(nil)
+		must(t, await(t, done))
+		s.log.expect(t, "possible deadlock")
+	})
 }
 
 func TestADeadlineIsSentAsTheLimitAndOnlyACancellationEndsTheWaitBeforeIt(t *testing.T) {
-	s := newScript(t)
-	ctx, cancel := context.WithTimeout(background, time.Hour)
-	defer cancel()
-	acquiring := s.start(ctx, "a")
-	request := s.expect("acquire")
-	equal(t, (time.Duration(request.WaitMillis) * time.Millisecond).Round(10*time.Minute), time.Hour)
-	request.answer(fields{"result": "queued"})
-	s.event(fields{"event": "waitEnded", "requestId": request.RequestID, "reason": "timeout"})
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		ctx, cancel := context.WithTimeout(background, time.Hour)
+		defer cancel()
+		acquiring := s.start(ctx, "a")
+		request := s.expect("acquire")
+		equal(t, (time.Duration(request.WaitMillis) * time.Millisecond).Round(10*time.Minute), time.Hour)
+		request.answer(fields{"result": "queued"})
+		s.event(fields{"event": "waitEnded", "requestId": request.RequestID, "reason": "timeout"})
 
-	again := s.expect("acquire")
-	equal(t, again.RequestID > request.RequestID, true)
-	again.answer(fields{"result": "queued"})
-	s.event(fields{"event": "waitEnded", "requestId": again.RequestID, "reason": "cancelled"})
-	s.expect("acquire").answer(fields{"result": "busy", "repeated": true})
-	is(t, await(t, acquiring).err, ErrBusy)
+		again := s.expect("acquire")
+		equal(t, again.RequestID > request.RequestID, true)
+		again.answer(fields{"result": "queued"})
+		s.event(fields{"event": "waitEnded", "requestId": again.RequestID, "reason": "cancelled"})
+		s.expect("acquire").answer(fields{"result": "busy", "repeated": true})
+		is(t, await(t, acquiring).err, ErrBusy)
+	})
 }
 
 // An orderedProgram takes random locks, and only ones above those that it holds or that wait for it.
