@@ -380,12 +380,13 @@ class ChoiceOfPeerTest(unittest.TestCase):
             with (
                 mock.patch.object(_dial.Credentials, "tls", tls),
                 mock.patch.object(_dial, "dial", queue),
-                self.assertRaises(holdfast.UnavailableError),
+                self.assertRaisesRegex(holdfast.UnavailableError, cause),
             ):
                 await world.acquire("x", wait=90)
             self.assertEqual((world.engine.loop.time() - began) // 10, timeouts)
 
         for tls, closes_after, timeouts in (None, 8, 1), (True, 0, 1), (True, 8, 4), (True, 99, 1):
+            cause = "timed out" if closes_after == 99 else "ConnectionResetError"
             with self.subTest(tls=tls, closes_after=closes_after, timeouts=timeouts):
                 self.play(story)
 

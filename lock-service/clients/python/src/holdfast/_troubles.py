@@ -39,8 +39,11 @@ class Troubles:
         """The errors in brackets, with a space before them; empty if there are none."""
         by_address = dict(self._by_address)
         for it in connections:
-            since = it.state.silent_for(0) if it.welcome else it.state.dialed_at
-            if now - since > (SILENCE if it.address in by_address else 0):
+            if it.welcome:
+                is_news = now > it.state.silent_for(SILENCE if it.address in by_address else 0)
+            else:  # An unfinished handshake says less than the end of the last one.
+                is_news = it.address not in by_address
+            if is_news:
                 by_address[it.address] = it.silence()
         errors = [self._overload] if self.is_overloaded(now) else []
         errors += (f"{address}: {why}" for address, why in by_address.items())
