@@ -1,0 +1,181 @@
+package io.holdfast.server.embedded;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.io.Closer;
+import com.google.common.net.HostAndPort;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.LimitExceededException;
+import io.holdfast.client.LockChange;
+import io.holdfast.client.UnavailableException;
+import io.holdfast.client.WatchListener;
+import io.holdfast.fixtures.Waits;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The Java client meets the limits of a real peer, and its errors name them. */
+@Timeout(180)
+@Tag("slow")
+class ClientAtLimitsTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final Path directory;
+
+  ClientAtLimitsTest(@TempDir Path directory) {
+    this.directory = directory;
+  }
+
+  private EmbeddedPeer start(String limit, int value, int sharePercent) throws Exception {
+    EmbeddedPeer peer =
+        EmbeddedPeer.builder()
+            .directory(directory)
+            .set("limit." + limit, Integer.toString(value))
+            .set("limit.share-percent", Integer.toString(sharePercent))
+            .clientOptions(it -> it.sessionTtl(TIMEOUT).requestTimeout(TIMEOUT))
+            .start();
+    peer.awaitReady(TIMEOUT);
+    return peer;
+  }
+
+  private static CompletableFuture<?>[] calls(int count, IntFunction<CompletableFuture<?>> call) {
+    return IntStream.range(0, count).mapToObj(call).toArray(CompletableFuture<?>[]::new);
+  }
+
+  private static void assertExceeds(CompletableFuture<?> call, String limit) {
+    assertThatThrownBy(call::get)
+        .cause()
+        .isInstanceOf(LimitExceededException.class)
+        .hasMessageContaining(limit);
+  }
+
+  /** Callers repeat this, because on a slow machine a try can end before the peer has responded. */
+  private static void assertOverloaded(HoldfastClient client, String limit) {
+    assertThatThrownBy(() -> client.lock("a").tryAcquire())
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageContainingAll("overloaded", "(" + limit + ")");
+  }
+
+  private static HoldfastClient impatient(EmbeddedPeer peer) {
+    return HoldfastClient.builder()
+        .endpoints(peer.clientAddress())
+        .requestTimeout(Duration.ofSeconds(1))
+        .build();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 100, limit.connections", "2, 50, limit.share-percent of limit.connections"})
+  void aTryAtAFullPeerNamesTheConnectionLimit(int limit, int share, String name) throws Exception {
+    try (EmbeddedPeer peer = start("connections", limit, share);
+        HoldfastClient late = impatient(peer)) {
+      peer.client().lock("a").acquire().release();
+
+      Waits.await("a refusal").untilAsserted(() -> assertOverloaded(late, name));
+    }
+  }
+
+  @Test
+  void aTryBehindLongPollsNamesTheRequestLimit() throws Exception {
+    try (EmbeddedPeer peer = start("requests-in-flight", 16, 50);
+        HoldfastClient late = impatient(peer);
+        Closer polls = Closer.create()) {
+      assertThat(peer.client().lock("a").tryAcquire()).isPresent();
+      HostAndPort address = HostAndPort.fromString(peer.clientAddress());
+      String body = "{\"ttlMillis\":600000,\"waitMillis\":30000}";
+      String poll =
+          "POST /v1/locks/a/acquire HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\n"
+              + "content-length: "
+              + body.length()
+              + "\r\n\r\n"
+              + body;
+
+      Waits.await("a refusal")
+          .untilAsserted(
+              () -> {
+                Socket oneMore = polls.register(new Socket(address.getHost(), address.getPort()));
+                oneMore.getOutputStream().write(poll.getBytes(UTF_8));
+                assertOverloaded(late, "limit.share-percent of limit.requests-in-flight");
+              });
+    }
+  }
+
+  @Test
+  void theClientStaysBelowTheRequestLimitOfItsConnection() throws Exception {
+    try (EmbeddedPeer peer = start("requests-per-connection", 16, 100)) {
+      assertThat(
+              CompletableFuture.allOf(
+                  calls(100, it -> peer.client().lock("a" + it).acquireAsync())))
+          .succeedsWithin(TIMEOUT);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "locks, 4, 50, 3, the 2 locks allowed",
+    "locks-per-session, 2, 100, 3, holdsPerSession",
+    "state-bytes, 1048576, 100, 3000, stateBytes"
+  })
+  void tooManyHoldsNameTheirLimit(String limit, int value, int share, int holds, String name)
+      throws Exception {
+    try (EmbeddedPeer peer = start(limit, value, share)) {
+      assertExceeds(
+          CompletableFuture.allOf(
+              calls(holds, it -> peer.client().lock("a".repeat(200) + it).acquireAsync())),
+          name);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"waiters-per-lock, 2 waiters for one lock", "locks-per-session, waitsPerSession"})
+  void tooManyWaitsNameTheirLimit(String limit, String name) throws Exception {
+    try (EmbeddedPeer peer = start(limit, 2, 100)) {
+      assertThat(peer.client().newSession().lock("a").tryAcquire()).isPresent();
+
+      assertExceeds(
+          CompletableFuture.anyOf(calls(3, it -> peer.client().lock("a").acquireAsync())), name);
+    }
+  }
+
+  @Test
+  void tooManySessionsNameTheirLimit() throws Exception {
+    try (EmbeddedPeer peer = start("sessions", 2, 100)) {
+      assertExceeds(
+          CompletableFuture.allOf(calls(3, it -> peer.client().newSessionAsync())),
+          "the 2 sessions allowed");
+    }
+  }
+
+  @Test
+  void tooManyWatchesNameTheirLimit() throws Exception {
+    CompletableFuture<Void> watching = new CompletableFuture<>();
+    WatchListener listener =
+        new WatchListener() {
+          @Override
+          public void changed(LockChange change) {}
+
+          @Override
+          public void refused(HoldfastException why) {
+            watching.completeExceptionally(why);
+          }
+        };
+    try (EmbeddedPeer peer = start("watches-per-connection", 1, 100)) {
+      peer.client().watch("a", listener);
+      peer.client().lock("a").acquire().release(); // The peer counts a watch once it has begun.
+      peer.client().watch("b", listener);
+
+      assertExceeds(watching, "limit.watches-per-connection");
+    }
+  }
+}
