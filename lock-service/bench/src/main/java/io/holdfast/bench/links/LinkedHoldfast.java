@@ -24,7 +24,7 @@ final class LinkedHoldfast extends LinkedCluster {
   /** The log has room for so many calls of {@link #writeEntry}. */
   LinkedHoldfast(Path launcher, int entries) {
     this.launcher = launcher;
-    this.snapshotEntries = entries + 100;
+    this.snapshotEntries = 2 * entries + 100; // A peer takes its first snapshot early.
   }
 
   @Override
