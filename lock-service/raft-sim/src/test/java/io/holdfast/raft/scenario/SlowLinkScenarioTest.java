@@ -147,6 +147,19 @@ class SlowLinkScenarioTest {
   }
 
   @Test
+  void writesThatOutrunALinkDoNotQueueUpOnIt() {
+    Scene scene = new Scene(new Case(Lacks.LOG, 1_000, 20, 500), 500);
+    scene.cluster.agree("caught up", 3);
+    for (int i = 0; i < 500; i++) {
+      scene.cluster.propose(scene.leader, new byte[5_000]);
+      scene.cluster.runMillis(20);
+    }
+    assertThat(scene.network.queueNanos(scene.leader.id(), scene.follower.id()))
+        .isLessThan(scene.timing.electionTimeoutMinNanos());
+    scene.catchUpWithin(12_000);
+  }
+
+  @Test
   void aTransferOutlastsTheSnapshotIntervalAndDelaysNoCommit() {
     Scene scene = new Scene(new Case(Lacks.SNAPSHOT, 1_000, 20, 2_000_000), 1);
     for (int i = 0; i < 1_000; i++) {
