@@ -2,6 +2,7 @@ package io.holdfast.chaos.sim;
 
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.chaos.sim.checks.ReplicaCheck;
 import io.holdfast.chaos.sim.checks.SlowLinkCheck;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.DirectClient;
@@ -16,7 +17,7 @@ import java.util.Set;
 /**
  * One run of the attack {@code links}: a follower misses many writes, and returns over a {@link
  * SlowLink} that stays slow. Unless the quorum needs the follower, writes continue, and must not
- * wait for it.
+ * wait for it. In some runs the leader dies halfway through.
  */
 final class LinksRun {
   private static final long BOOTSTRAP_MILLIS_MAX = 20_000;
@@ -31,6 +32,7 @@ final class LinksRun {
   private final Stepper time;
   private final SlowLink link;
   private final Cluster cluster;
+  private final ReplicaCheck replicas;
   private int writes;
   private int written;
 
@@ -39,6 +41,7 @@ final class LinksRun {
     time = new Stepper(world);
     link = SlowLink.draw(world.random(), options);
     cluster = Cluster.withDefaultLimits(world, link.plan());
+    replicas = new ReplicaCheck(world, true);
   }
 
   static SimOutcome run(long seed, SimOptions options) {
@@ -90,9 +93,12 @@ final class LinksRun {
       world.afterMillis(
           link.plan().node().timing().electionTimeoutMinMillis(), () -> keepWriting(leader));
     }
-    if (catchesUp(leader, slow)) {
+    if (!link.needed() && world.random().of("leader-dies", 0).nextInt(4) == 0) {
+      killHalfway(leader, slow);
+    } else if (catchesUp(leader, slow)) {
       Liveness.everyPeerServes(world, time, () -> List.of(leader, slow));
     }
+    cluster.peers().stream().filter(ServicePeer::isUp).forEach(replicas::checkState);
   }
 
   private boolean missWrites(ServicePeer leader, ServicePeer slow) {
@@ -122,14 +128,40 @@ final class LinksRun {
 
   private void keepWriting(ServicePeer leader) {
     write(leader, "");
+    int due = writes;
     world.afterMillis(
         WRITE_MILLIS_MAX,
         () -> {
-          if (written < writes) {
+          if (written < due && leader.isUp()) {
             world.violate(SlowLinkCheck.NAME, "a write takes over " + WRITE_MILLIS_MAX + " ms");
           }
         });
     world.afterMillis(WRITE_EVERY_MILLIS, () -> keepWriting(leader));
+  }
+
+  /** The next leader has another snapshot, and may need the follower for its quorum. */
+  private void killHalfway(ServicePeer leader, ServicePeer slow) {
+    SlowLinkCheck check = new SlowLinkCheck(world, cluster.network(), link, leader, slow);
+    while (!check.isHalfway() && world.violation().isEmpty() && world.stepOnce(Long.MAX_VALUE)) {
+      check.check();
+    }
+    // Without the first session, the two snapshots differ from their start.
+    long first = leader.machine().sessions(0, 1).get(0).id();
+    new DirectClient("").send(leader, new Request.CloseSession(first), reply -> {});
+    time.pass(WRITE_MILLIS_MAX);
+    for (ServicePeer peer : cluster.peers()) {
+      if (peer != leader && peer != slow) {
+        boolean unused = peer.node().execute(peer.node()::compactLog);
+      }
+    }
+    world.coverage().mark("slow link: leader killed");
+    long goal = leader.core().commitIndex();
+    cluster.crash(leader);
+    time.await(
+        "liveness",
+        BOOTSTRAP_MILLIS_MAX + check.millisMax(),
+        () -> slow.core().appliedIndex() > goal,
+        () -> slow.id() + " does not catch up with the next leader");
   }
 
   /** The follower must get what it missed, and then what was written meanwhile. */

@@ -25,7 +25,7 @@ public final class ReplicaCheck implements ServicePeer.Listener {
   /** Large states are checked less often, because that takes time linear in their size. */
   private final long sparseness;
 
-  ReplicaCheck(SimWorld world, boolean largeState) {
+  public ReplicaCheck(SimWorld world, boolean largeState) {
     this.world = world;
     this.snapshots = new SnapshotCheck(world);
     this.sparseness = largeState ? 16 : 1;

@@ -73,18 +73,23 @@ public final class SlowLinkCheck {
     return link.plan().node().timing();
   }
 
+  /** The time within which the follower must catch up. */
+  public long millisMax() {
+    long copyMillis =
+        link.copyMillis(lackedBytes) + (lostBytes > 0 ? link.copyMillis(lostBytes) : 0);
+    return copyMillis * 13 / 10 + 2 * timing().electionTimeoutMaxMillis();
+  }
+
   /** Call it after each event, until the follower has caught up. */
   public void check() {
     countNewEntries();
     long millis = (world.now() - startNanos) / 1_000_000;
-    long copyMillis =
-        link.copyMillis(lackedBytes) + (lostBytes > 0 ? link.copyMillis(lostBytes) : 0);
     boolean followed = follows;
     follows = follower.core().leader().isPresent();
     if (carriedBytes() > lackedBytes * 13 / 10 + lostBytes) {
       violate("was sent " + carriedBytes());
-    } else if (millis > copyMillis * 13 / 10 + 2 * timing().electionTimeoutMaxMillis()) {
-      violate("is behind after " + millis + " ms; a TCP copy takes " + copyMillis + " ms");
+    } else if (millis > millisMax()) {
+      violate("is behind after " + millis + " ms");
     } else if (!leader.isReadyLeader() || (followed && !follows)) {
       violate("lost its leader after " + millis + " ms");
     }
