@@ -351,3 +351,21 @@ func TestAnUnansweredReleaseHoldsTheWindowButAWaitDoesNot(t *testing.T) {
 		s.granted(held)
 	})
 }
+
+func TestRequestsBesideALongWaitLeaveNothingBehind(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		session := s.lease("a", 1).hold.session
+		s.start(background, "busy")
+		s.expect("acquire").answer(fields{"result": "queued"})
+		for range 2 * responsesRemembered {
+			number, err := session.openNumber(background)
+			must(t, err)
+			session.closeNumber(number)
+		}
+		equal(t, session.numbered(2, fields{})["acknowledged"], any(int64(2)))
+		session.mu.Lock()
+		defer session.mu.Unlock()
+		equal(t, len(session.open.has)+len(session.unanswered.has), 1)
+	})
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
@@ -46,8 +45,8 @@ type session struct {
 	pending          map[int64]*acquisition
 	releases         map[grant]*release
 	periodRequests   sync.WaitGroup // each is done when it has a lease, a release or no grant
-	lastNumber       atomic.Int64
-	answered, closed numberSet
+	lastNumber       int64
+	unanswered, open numberSet
 }
 
 func startSession(l *link, opened *message, c *conn, sent time.Time) *session {
@@ -65,7 +64,7 @@ func startSession(l *link, opened *message, c *conn, sent time.Time) *session {
 		releases:    map[grant]*release{},
 		window:      make(chan struct{}, responsesRemembered),
 	}
-	s.answered.higher, s.closed.higher = map[int64]bool{}, map[int64]bool{}
+	s.unanswered.has, s.open.has = map[int64]bool{}, map[int64]bool{}
 	s.closing, s.beginClose = context.WithCancel(context.Background())
 	s.need = l.need(s.keepAliveDeadline())
 	go func() {
@@ -279,20 +278,17 @@ func (s *session) event(c *conn, event *message) {
 	}
 }
 
-// A numberSet has all request ids up to one, and some higher ones.
+// A numberSet has request ids, which are added in order.
 type numberSet struct {
-	upTo   int64
-	higher map[int64]bool
+	has  map[int64]bool
+	gone int64 // all ids up to this one have been removed
 }
 
-// add returns by how much upTo has risen.
-func (n *numberSet) add(number int64) (risen int) {
-	if number > n.upTo {
-		n.higher[number] = true
-	}
-	for ; n.higher[n.upTo+1]; risen++ {
-		n.upTo++
-		delete(n.higher, n.upTo)
+// remove returns by how much gone has risen. No id above last has been added.
+func (n *numberSet) remove(number, last int64) (risen int) {
+	delete(n.has, number)
+	for ; n.gone < last && !n.has[n.gone+1]; risen++ {
+		n.gone++
 	}
 	return risen
 }
@@ -301,7 +297,11 @@ func (n *numberSet) add(number int64) (risen int) {
 func (s *session) openNumber(ctx context.Context) (int64, error) {
 	select {
 	case s.window <- struct{}{}:
-		return s.lastNumber.Add(1), nil
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.lastNumber++
+		s.unanswered.has[s.lastNumber], s.open.has[s.lastNumber] = true, true
+		return s.lastNumber, nil
 	case <-s.ended:
 		return 0, errSessionEnded
 	case <-ctx.Done():
@@ -313,7 +313,7 @@ func (s *session) openNumber(ctx context.Context) (int64, error) {
 func (s *session) slide(answered int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for range s.answered.add(answered) {
+	for range s.unanswered.remove(answered, s.lastNumber) {
 		<-s.window
 	}
 }
@@ -322,14 +322,14 @@ func (s *session) closeNumber(number int64) {
 	s.slide(number)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.closed.add(number)
+	s.open.remove(number, s.lastNumber)
 }
 
 // numbered adds the session and an open request id to a request.
 func (s *session) numbered(number int64, request fields) fields {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	request["session"], request["requestId"], request["acknowledged"] = s.id, number, s.closed.upTo+1
+	request["session"], request["requestId"], request["acknowledged"] = s.id, number, s.open.gone+1
 	return request
 }
 

@@ -32,7 +32,7 @@ type standby struct {
 // pauseAfter is false, without a pause, if the failure is final.
 func (s *standby) pauseAfter(ctx context.Context, err error) bool {
 	refused, slow := s.link.overloadSigns()
-	if !refused {
+	if !refused && errors.Is(err, ErrUnavailable) {
 		s.slowRetries++
 	}
 	if !s.standsBy && !(errors.Is(err, ErrUnavailable) && (refused || slow && s.slowRetries <= slowRetriesMax)) {
