@@ -93,6 +93,22 @@ class CancellationTest(WithService):
 
         self.assertEqual(self.outcome(FORMS[0], work), "succeeded")
 
+    def test_a_withdrawn_cancellation_is_not_set_off_against_a_later_one(self) -> None:
+        async def work() -> None:
+            await self.stopped()
+            if COUNTS_CANCELLATIONS:
+                asyncio.current_task().uncancel()
+            await timer()
+
+        self.assertEqual(self.outcome(FORMS[0], work), "succeeded")
+
+    def test_the_work_begins_before_it_returns_its_awaitable(self) -> None:
+        def work() -> Awaitable[None]:
+            asyncio.get_running_loop().call_later(0, asyncio.current_task().cancel)
+            return until_cancelled()
+
+        self.assertEqual(self.outcome(FORMS[1], work), "succeeded")
+
     def test_a_signal_comes_from_outside_whoever_has_installed_its_handler(self) -> None:
         async def plain() -> None:
             signal.signal(signal.SIGTERM, lambda *_: asyncio.current_task().cancel())
@@ -121,6 +137,18 @@ class CancellationTest(WithService):
             self.assertEqual(self.outcome(FORMS[0], work), "succeeded")
         with self.assertNoLogs("holdfast"):
             self.outcome(FORMS[0], timer)
+
+    def test_a_handler_that_interrupts_the_work_and_cancels_later_is_only_a_warning(self) -> None:
+        def handler(*_: object) -> None:
+            asyncio.get_running_loop().call_soon_threadsafe(asyncio.current_task().cancel)
+
+        async def work() -> None:
+            signal.raise_signal(signal.SIGTERM)
+            await until_cancelled()
+
+        self.addCleanup(signal.signal, signal.SIGTERM, signal.signal(signal.SIGTERM, handler))
+        with (self.assertLogs if COUNTS_CANCELLATIONS else self.assertNoLogs)("holdfast"):
+            self.assertEqual(self.outcome(FORMS[0], work), "succeeded")
 
     def test_a_job_is_outside_of_a_job_that_it_runs(self) -> None:
         async def work() -> None:

@@ -135,9 +135,7 @@ class PeriodLock:
         async def asynchronous(*arguments: object, **options: object) -> PeriodResult[object]:
             request = self._request_of_call(arguments, options)
             async with Turn(request, request._terms.names) as turn:
-                value = turn.cover and await _finish(
-                    turn.cover, turn.call(guard, function, *arguments, **options)
-                )
+                value = turn.cover and await _finish(turn, guard, function, *arguments, **options)
             return _result(request, turn, value)
 
         return functools.wraps(function)(asynchronous if is_async else plain)
@@ -162,9 +160,7 @@ class PeriodLock:
     ) -> PeriodResult[T]:
         guard = self._guard(work, awaits_result=True)
         async with Turn(request, request._terms.names) as turn:
-            value = turn.cover and await _finish(
-                turn.cover, turn.call(guard, work, turn.cover.lease)
-            )
+            value = turn.cover and await _finish(turn, guard, work, turn.cover.lease)
         return _result(request, turn, value)
 
     def _request(self) -> "Lock":
@@ -188,10 +184,11 @@ def _millis(name: str, length: float | timedelta, least: float, most: float) -> 
     return math.ceil(_arguments.seconds(name, seconds, least, most) * 1000)
 
 
-async def _finish(cover: Cover, work: Awaitable[T]) -> T:
+async def _finish(turn: Turn, guard: Guard, /, *call: Any, **options: object) -> object:
     """Work that catches a cancellation from outside, and returns, has failed all the same."""
     with Cancellations() as cancellations:
-        value = await work
+        value = await turn.call(guard, *call, **options)
+    cover = cast(Cover, turn.cover)
     if cancellations.came_from_outside() and cover.lease.is_valid():
         cover.function_failed = True
         log.warning(

@@ -12,7 +12,7 @@ from traceback import walk_stack, walk_tb
 from typing import Any
 
 from ._frames import KNOWS_BYTECODE, Frame, is_loop_callback, is_signal_handler, stack_from
-from ._threads import Process
+from ._threads import Process, running_task
 
 _works: ContextVar[tuple["Cancellations", ...]] = ContextVar("holdfast-works", default=())
 
@@ -54,22 +54,25 @@ class Cancellations(ExitStack):
                 else:  # A job around this one has replaced it.
                     self.callback(setattr, task, name, method)
             self._count = task.cancelling
-        self._earlier, self._own = self._count(), 0
-        self._handlers = {it: signal.getsignal(it) for it in (signal.SIGINT, signal.SIGTERM)}
+        self._task, self._earlier, self._own = running_task(), self._count(), 0
+        self._on_sigint = signal.getsignal(signal.SIGINT)  # It always has a handler.
 
     def came_from_outside(self) -> bool:
         """One that the work has withdrawn with `uncancel` does not count."""
         return self._count() > self._earlier + max(0, self._own)
 
     def may_hide_signal(self) -> bool:
-        """A guess: work that handles signals itself may pass one on through a task of its own."""
-        return self._own > 0 and any(signal.getsignal(n) != it for n, it in self._handlers.items())
+        """A guess: a callback or task that a signal handler starts may inherit the context too."""
+        on_sigint, on_sigterm = map(signal.getsignal, (signal.SIGINT, signal.SIGTERM))
+        return self._own > 0 and (on_sigint != self._on_sigint or callable(on_sigterm))
 
     def _counting(self, call: Callable[..., object], /, *given: object, **named: object) -> object:
         before, result = self._count(), call(*given, **named)
         # A signal handler runs in the context that it interrupts, or that has installed it.
         frames = dict(walk_stack(sys._getframe().f_back)).keys() - self._callers.keys()
         if self in _works.get() and not any(map(is_signal_handler, frames)):
+            if running_task() != self._task:  # Only the task repeats one that it has withdrawn.
+                self._own = max(0, self._own)
             self._own += self._count() - before
         return result
 
