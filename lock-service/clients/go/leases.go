@@ -48,6 +48,11 @@ func (c *Client) acquireAll(ctx context.Context, t *terms) (*Leases, error) {
 // That happens under the session's mutex and calls parent.Done, so parent must be no leaseContext.
 func newLeases(parent context.Context, leases ...*Lease) *Leases {
 	ctx, cancel := context.WithCancelCause(parent)
+	cancelWithAny(leases, cancel)
+	return &Leases{leases, ctx}
+}
+
+func cancelWithAny(leases []*Lease, cancel context.CancelCauseFunc) {
 	s := leases[0].hold.session
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -58,7 +63,6 @@ func newLeases(parent context.Context, leases ...*Lease) *Leases {
 			cancel(h.lost)
 		}
 	}
-	return &Leases{leases, ctx}
 }
 
 // Lease returns the lease of one lock, which has its fencing token, or nil for any other name.

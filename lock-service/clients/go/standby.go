@@ -31,12 +31,14 @@ type standby struct {
 
 // pauseAfter is false, without a pause, if the failure is final.
 func (s *standby) pauseAfter(ctx context.Context, err error) bool {
-	refused, slow := s.link.overloadSigns()
-	if !refused && errors.Is(err, ErrUnavailable) {
-		s.slowRetries++
-	}
-	if !s.standsBy && !(errors.Is(err, ErrUnavailable) && (refused || slow && s.slowRetries <= slowRetriesMax)) {
+	if !errors.Is(err, ErrUnavailable) && !(s.standsBy && errors.Is(err, ErrOutcomeUnknown)) {
 		return false
+	}
+	refused, slow := s.link.overloadSigns()
+	if !s.standsBy && !refused {
+		if s.slowRetries++; !slow || s.slowRetries > slowRetriesMax {
+			return false
+		}
 	}
 	pause := jitter(doubled(standbyPauseFirst, s.failures+1, standbyPauseMax))
 	if s.bounded {
@@ -45,7 +47,7 @@ func (s *standby) pauseAfter(ctx context.Context, err error) bool {
 	if !s.deadline.IsZero() { // No last request can follow the end of the context.
 		pause = min(pause, max(standbyPauseFirst, time.Until(s.deadline)/2))
 	}
-	if pause <= 0 || ctx.Err() != nil || !isCurable(err) {
+	if pause <= 0 || ctx.Err() != nil {
 		return false
 	}
 	if s.failures++; s.failures == 1 {
@@ -53,10 +55,6 @@ func (s *standby) pauseAfter(ctx context.Context, err error) bool {
 	}
 	sleep(pause, ctx.Done(), s.link.ctx.Done())
 	return true
-}
-
-func isCurable(err error) bool {
-	return errors.Is(err, ErrUnavailable) || errors.Is(err, ErrOutcomeUnknown)
 }
 
 func (s *connections) nextDistrust() *task {

@@ -225,7 +225,8 @@ func TestCloseWithAGrantInFlightEndsWithoutAnAnswer(t *testing.T) {
 		s.takeOver("closeSession")
 		done := s.runHourly(background, StandBy())
 		s.expect("acquire")
-		equal(t, isCurable(await(t, inBackground(s.client.Close))), true)
+		closing := await(t, inBackground(s.client.Close))
+		equal(t, errors.Is(closing, ErrUnavailable) || errors.Is(closing, ErrOutcomeUnknown), true)
 		is(t, await(t, done), ErrClosed)
 	})
 }
