@@ -40,8 +40,8 @@ public final class CronCalendar implements Schedule {
     this.firings = new ZonedTimes(times, zone.getRules(), onceEach);
     this.shortestMillis = times.shortestMillis();
     if (!onceEach && firings.after(CYCLE_BEGIN, CYCLE_END) >= CYCLE_END) {
-      throw new IllegalArgumentException(
-          "cron never fires: daylight saving in " + zone + " skips all of its times");
+      throw new InvalidFieldException(
+          "cron", "never fires: daylight saving in " + zone + " skips all of its times");
     }
   }
 
@@ -77,8 +77,8 @@ public final class CronCalendar implements Schedule {
 
   private static String bounded(String expression) {
     if (expression.length() > EXPRESSION_BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "cron must have at most " + EXPRESSION_BYTES_MAX + " bytes; use ranges and steps");
+      throw new InvalidFieldException(
+          "cron", "must have at most " + EXPRESSION_BYTES_MAX + " bytes; use ranges and steps");
     }
     return expression;
   }

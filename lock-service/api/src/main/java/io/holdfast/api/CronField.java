@@ -107,7 +107,7 @@ enum CronField {
   }
 
   private IllegalArgumentException refusal(String item, String fix) {
-    return new IllegalArgumentException(
-        "cron has '" + ShownText.of(item) + "' as its " + label + "; " + fix);
+    return new InvalidFieldException(
+        "cron", "has '" + ShownText.of(item) + "' as its " + label + "; " + fix);
   }
 }

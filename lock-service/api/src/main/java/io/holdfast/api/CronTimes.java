@@ -32,8 +32,9 @@ record CronTimes(
     String lower = expression.toLowerCase(Locale.ROOT);
     String[] fields = (lower.startsWith("@") ? expand(lower) : lower).split(" ", -1);
     if (fields.length != 5) {
-      throw new IllegalArgumentException(
-          "cron must have five fields (minute, hour, day of the month, month, day of the week),"
+      throw new InvalidFieldException(
+          "cron",
+          "must have five fields (minute, hour, day of the month, month, day of the week),"
               + " as in '0 3 * * 1-5'"
               + (fields.length > 5 ? ", without seconds, year, zone or command" : "")
               + (Lengths.parse(lower).isPresent() ? "; for a length, use 'every'" : ""));
@@ -49,7 +50,7 @@ record CronTimes(
             !fields[2].startsWith("*") && !fields[4].startsWith("*"),
             !fields[0].startsWith("*") && !fields[1].startsWith("*"));
     if (!times.hasDate()) {
-      throw new IllegalArgumentException("cron never fires: none of its months has such a day");
+      throw new InvalidFieldException("cron", "never fires: none of its months has such a day");
     }
     return times;
   }
@@ -62,8 +63,8 @@ record CronTimes(
       case "@monthly" -> "0 0 1 * *";
       case "@yearly", "@annually" -> "0 0 1 1 *";
       default ->
-          throw new IllegalArgumentException(
-              "cron must have five fields, or be @hourly, @daily, @weekly, @monthly or @yearly");
+          throw new InvalidFieldException(
+              "cron", "must have five fields, or be @hourly, @daily, @weekly, @monthly or @yearly");
     };
   }
 

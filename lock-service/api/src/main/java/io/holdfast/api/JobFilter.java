@@ -18,9 +18,9 @@ public record JobFilter(String state, String search, boolean counts) {
 
   public JobFilter {
     if (!state.equals(ALL) && !state.equals(TROUBLE) && !WireNames.JOB_STATES.containsKey(state)) {
-      throw new IllegalArgumentException(
-          "state must be all, trouble or one of "
-              + String.join(", ", WireNames.JOB_STATES.keySet()));
+      throw new InvalidFieldException(
+          "state",
+          "must be all, trouble or one of " + String.join(", ", WireNames.JOB_STATES.keySet()));
     }
   }
 

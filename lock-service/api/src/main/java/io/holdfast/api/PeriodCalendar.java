@@ -25,10 +25,10 @@ public record PeriodCalendar(long everyMillis, long offsetMillis, ZoneId zone) i
    */
   public PeriodCalendar {
     if (everyMillis < EVERY_MILLIS_MIN || everyMillis > EVERY_MILLIS_MAX) {
-      throw new IllegalArgumentException("every must be from 100ms to 366d");
+      throw new InvalidFieldException("every", "must be from 100ms to 366d");
     }
     if (offsetMillis < 0 || offsetMillis >= everyMillis) {
-      throw new IllegalArgumentException("offset must be at least 0 and shorter than the period");
+      throw new InvalidFieldException("offset", "must be at least 0 and shorter than the period");
     }
   }
 

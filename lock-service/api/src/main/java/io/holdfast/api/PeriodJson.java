@@ -3,7 +3,6 @@ package io.holdfast.api;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of periods and runs, in releases, replies and events. Instants are RFC 3339. */
@@ -144,10 +143,13 @@ final class PeriodJson {
     }
   }
 
-  /** Turns a message that begins with the name of a text field into the protocol's error. */
+  /** The protocol's error for an invalid argument. */
   static ProtocolException wrong(JsonFields fields, IllegalArgumentException invalid) {
-    String[] fieldAndFix = Objects.requireNonNull(invalid.getMessage()).split(" ", 2);
-    String value = fields.optionalText(fieldAndFix[0], CronCalendar.EXPRESSION_BYTES_MAX);
-    return fields.wrong(fieldAndFix[0], value == null ? null : ShownText.of(value), fieldAndFix[1]);
+    if (invalid instanceof InvalidFieldException named) {
+      String value = fields.optionalText(named.field, CronCalendar.EXPRESSION_BYTES_MAX);
+      return fields.wrong(named.field, value == null ? null : ShownText.of(value), named.fix);
+    }
+    return new ProtocolException(
+        Reply.Failed.of(ErrorCode.INVALID_REQUEST, String.valueOf(invalid.getMessage())));
   }
 }

@@ -32,16 +32,16 @@ public record PeriodRequest(
   public PeriodRequest {
     boolean hasCalendar = calendar != null || cron != null;
     if (calendar != null && cron != null) {
-      throw new IllegalArgumentException("cron cannot be combined with 'every'");
+      throw new InvalidFieldException("cron", "cannot be combined with 'every'");
     }
     if (atMillis < MILLIS_MIN
         || atMillis > MILLIS_MAX
         || (cron != null && !isInRange(cron, atMillis))) {
-      throw new IllegalArgumentException(
-          (hasCalendar ? "at" : "period") + " must be in the years 1972 to 3999");
+      throw new InvalidFieldException(
+          hasCalendar ? "at" : "period", "must be in the years 1972 to 3999");
     }
     if (nextMillis != 0 && (hasCalendar || nextMillis <= atMillis || nextMillis > MILLIS_MAX)) {
-      throw new IllegalArgumentException("next must be later than 'period', and before 4000");
+      throw new InvalidFieldException("next", "must be later than 'period', and before 4000");
     }
     if (maxAttempts < 0) {
       throw new IllegalArgumentException("maxAttempts must not be negative");

@@ -655,6 +655,7 @@ public sealed interface Reply {
    * @param cycleWaitMillis of {@link ErrorCode#DEADLOCK}: the shortest time limit of other waits
    *     that ends the cycle; {@link Limits#WAIT_FOR_EVER} if none does; 0 without {@link
    *     Feature#OVERTAKING}
+   * @param reason a code that tells causes of the same error apart, or null
    */
   record Failed(
       ErrorCode error,
@@ -663,10 +664,32 @@ public sealed interface Reply {
       @Nullable String value,
       @Nullable LeaderHint leader,
       List<String> cycle,
-      long cycleWaitMillis)
+      long cycleWaitMillis,
+      @Nullable String reason)
       implements Reply {
+    /** The {@link #reason} of a peer that did not get the leader's response in time. */
+    public static final String TIMEOUT = "timeout";
+
+    /** The {@link #reason} of a peer that is waiting for its disk. */
+    public static final String DISK_STALLED = "disk-stalled";
+
+    /** The {@link #reason} of a peer that has long been behind the leader. */
+    public static final String LAGGING = "lagging";
+
     public Failed {
       cycle = List.copyOf(cycle);
+    }
+
+    /** A failure without a {@link #reason}. */
+    public Failed(
+        ErrorCode error,
+        String message,
+        @Nullable String field,
+        @Nullable String value,
+        @Nullable LeaderHint leader,
+        List<String> cycle,
+        long cycleWaitMillis) {
+      this(error, message, field, value, leader, cycle, cycleWaitMillis, null);
     }
 
     /** A failure without {@link #cycleWaitMillis}. */
@@ -692,12 +715,17 @@ public sealed interface Reply {
 
     /** The same with the leader. */
     public Failed withLeader(@Nullable LeaderHint hint) {
-      return new Failed(error, message, field, value, hint, cycle, cycleWaitMillis);
+      return new Failed(error, message, field, value, hint, cycle, cycleWaitMillis, reason);
     }
 
     /** The same with {@link #cycleWaitMillis}. */
     public Failed withCycleWait(long millis) {
-      return new Failed(error, message, field, value, leader, cycle, millis);
+      return new Failed(error, message, field, value, leader, cycle, millis, reason);
+    }
+
+    /** The same with a {@link #reason}. */
+    public Failed withReason(String code) {
+      return new Failed(error, message, field, value, leader, cycle, cycleWaitMillis, code);
     }
 
     @Override

@@ -142,6 +142,7 @@ final class ReplyJson {
       json.writeEndArray();
     }
     RequestJson.optional(json, "cycleWaitMillis", failed.cycleWaitMillis());
+    RequestJson.optional(json, "reason", failed.reason());
   }
 
   private static void welcome(JsonGenerator json, Reply.Welcome welcome) throws IOException {
@@ -485,7 +486,8 @@ final class ReplyJson {
         fields.optionalText("value", Limits.TEXT_BYTES_MAX),
         ClusterJson.takeLeader(fields.optionalObject("leader")),
         fields.optionalTexts("cycle", Limits.HOLDERS_LISTED_MAX, Limits.TEXT_BYTES_MAX),
-        fields.optionalLong("cycleWaitMillis", Limits.WAIT_FOR_EVER, Long.MAX_VALUE, 0));
+        fields.optionalLong("cycleWaitMillis", Limits.WAIT_FOR_EVER, Long.MAX_VALUE, 0),
+        fields.optionalText("reason", Limits.TEXT_BYTES_MAX));
   }
 
   private static Reply takeWelcome(JsonFields fields) {

@@ -36,8 +36,8 @@ public final class Times {
     try {
       return ZoneId.of(ZoneNames.IN_ANY_CASE.getOrDefault(name, name.toUpperCase(Locale.ROOT)));
     } catch (DateTimeException unknown) {
-      throw new IllegalArgumentException(
-          "zone must name a time zone, such as Europe/Berlin or UTC", unknown);
+      throw new InvalidFieldException(
+          "zone", "must name a time zone, such as Europe/Berlin or UTC", unknown);
     }
   }
 
@@ -51,9 +51,9 @@ public final class Times {
       String standard = OFFSET_OF_DATE.matcher(time).replaceFirst("$1:$2").replace(' ', 'T');
       return OffsetDateTime.parse(standard).toInstant().toEpochMilli();
     } catch (DateTimeException | ArithmeticException invalid) {
-      throw new IllegalArgumentException(
-          field
-              + " must be a time with its offset, such as 2026-03-29T03:00:00+02:00 or"
+      throw new InvalidFieldException(
+          field,
+          "must be a time with its offset, such as 2026-03-29T03:00:00+02:00 or"
               + " 2026-03-29T01:00:00Z"
               + otherFieldFor(time),
           invalid);
@@ -89,10 +89,8 @@ public final class Times {
   }
 
   private static IllegalArgumentException noLength(String field, String advice) {
-    return new IllegalArgumentException(
-        field
-            + " must be a length such as 1h, 1d, 1w or 3h30m (units: ms, s, m, h, d, w)"
-            + advice);
+    return new InvalidFieldException(
+        field, "must be a length such as 1h, 1d, 1w or 3h30m (units: ms, s, m, h, d, w)" + advice);
   }
 
   private static String otherFieldFor(String text) {

@@ -266,6 +266,7 @@ final class Samples {
           new Reply.Transferred("p2"),
           new Reply.Forgotten("orders/42", 41),
           Reply.Failed.of(ErrorCode.OUTCOME_UNKNOWN, "no answer in time"),
+          Reply.Failed.of(ErrorCode.UNAVAILABLE, "behind").withReason(Reply.Failed.LAGGING),
           Reply.Failed.of(ErrorCode.SESSION_EXPIRED, "session", "5", "open another"),
           Reply.Failed.of(ErrorCode.DEADLOCK, "a cycle that ends").withCycleWait(1_000),
           new Reply.Failed(

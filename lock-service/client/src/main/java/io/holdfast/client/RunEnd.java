@@ -68,10 +68,13 @@ final class RunEnd {
           lease.token(),
           lease.whyLost() + ", so " + success + " is not recorded by this call");
     }
+    Reply.Failed cause = failure.detail();
+    String message =
+        "%s of '%s' may be unrecorded, so the job may run again: %s"
+            .formatted(success, lease.lock(), cause.message());
     return new OutcomeUnknownException(
-        Reply.Failed.of(
-            ErrorCode.OUTCOME_UNKNOWN,
-            "%s of '%s' may be unrecorded, so the job may run again: %s"
-                .formatted(success, lease.lock(), failure.detail().message())));
+        cause.error() == ErrorCode.REQUEST_TOO_OLD
+            ? Reply.Failed.of(ErrorCode.OUTCOME_UNKNOWN, "requestId", cause.value(), message)
+            : Reply.Failed.of(ErrorCode.OUTCOME_UNKNOWN, message));
   }
 }

@@ -160,7 +160,8 @@ final class Admission {
       }
     }
     if (!context.isReady() && context.node().core().diskWaitNanos() >= holdNanos) {
-      calls.tries().abandonOlderThan(holdNanos, "this peer is waiting for its disk");
+      Reply.Failed unknown = Refusals.outcomeUnknown("this peer is waiting for its disk");
+      calls.tries().abandonOlderThan(holdNanos, unknown.withReason(Reply.Failed.DISK_STALLED));
     }
   }
 
@@ -187,7 +188,8 @@ final class Admission {
    */
   Reply.@Nullable Failed refusalToForward() {
     String reason = stallReason();
-    return reason == null ? null : Refusals.stalled(reason).withLeader(context.leaderHint());
+    String code = isDiskStalled() ? Reply.Failed.DISK_STALLED : Reply.Failed.LAGGING;
+    return reason == null ? null : Refusals.stalled(code, reason).withLeader(context.leaderHint());
   }
 
   /** The clients to send away in this turn, because this peer forwards nothing; null if none. */
@@ -211,9 +213,13 @@ final class Admission {
     return last == null || context.nowNanos() - last >= everyNanos;
   }
 
+  private boolean isDiskStalled() {
+    return context.node().core().diskWaitNanos() >= STALL_NANOS_MAX
+        || context.node().lacksRejectedSnapshot();
+  }
+
   private @Nullable String stallReason() {
-    if (context.node().core().diskWaitNanos() >= STALL_NANOS_MAX
-        || context.node().lacksRejectedSnapshot()) {
+    if (isDiskStalled()) {
       String what = shortage;
       return "is waiting for its disk" + (what == null ? "" : ": " + what);
     }

@@ -233,7 +233,7 @@ final class PendingCalls implements CallSink {
   /** No response of the leader will come, and this peer will apply nothing. */
   void abandonForwarded() {
     forwarder().underWay().forEach(this::timeOut);
-    tries.abandonOlderThan(0, "this peer is cut off from the leader");
+    tries.abandonOlderThan(0, Refusals.outcomeUnknown("this peer is cut off from the leader"));
   }
 
   /** Answers every call that is left. */
@@ -322,7 +322,8 @@ final class PendingCalls implements CallSink {
     if (call.mayHaveEffect()) {
       finish(
           call,
-          Refusals.outcomeUnknown("timed out waiting for a response"),
+          Refusals.outcomeUnknown("timed out waiting for a response")
+              .withReason(Reply.Failed.TIMEOUT),
           context.appliedIndex());
     } else {
       refuse(call, ErrorCode.NO_LEADER);

@@ -84,10 +84,10 @@ final class PendingTries {
   }
 
   /** This peer applies nothing. A retry gets the outcome from the leader. */
-  void abandonOlderThan(long nanos, String reason) {
+  void abandonOlderThan(long nanos, Reply.Failed unknown) {
     for (Try pending : List.copyOf(byCall.values())) {
       if (context.nowNanos() - pending.call().begunNanos() >= nanos) {
-        finish(pending, Refusals.outcomeUnknown(reason));
+        finish(pending, unknown);
       }
     }
   }

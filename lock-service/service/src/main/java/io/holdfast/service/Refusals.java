@@ -54,10 +54,9 @@ final class Refusals {
   }
 
   /** This peer does not apply the log, and continues by itself when it can. */
-  static Reply.Failed stalled(String reason) {
-    return Reply.Failed.of(
-        ErrorCode.UNAVAILABLE,
-        "this peer " + reason + "; the request was not applied, try another peer");
+  static Reply.Failed stalled(String code, String reason) {
+    String message = "this peer " + reason + "; the request was not applied, try another peer";
+    return Reply.Failed.of(ErrorCode.UNAVAILABLE, message).withReason(code);
   }
 
   /** Another peer forwarded a request that it must answer itself. */

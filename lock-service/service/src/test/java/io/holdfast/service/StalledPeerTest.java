@@ -34,7 +34,7 @@ class StalledPeerTest {
     long token = queueBehindRival();
     follower.health().stallUntil(Long.MAX_VALUE);
 
-    requireSentAway(token, "is waiting for its disk");
+    requireSentAway(token, "disk-stalled", "is waiting for its disk");
 
     follower.health().stallUntil(0);
     requireServesAgain();
@@ -51,7 +51,7 @@ class StalledPeerTest {
                 to.equals(follower.id())
                     && (message instanceof AppendEntries || message instanceof InstallSnapshot));
 
-    requireSentAway(token, "is behind the leader");
+    requireSentAway(token, "lagging", "is behind the leader");
 
     cluster.world.network().dropWhen((to, message) -> false);
     requireServesAgain();
@@ -64,7 +64,7 @@ class StalledPeerTest {
     fallBehindSnapshot();
     follower.health().stallUntil(Long.MAX_VALUE);
 
-    requireSentAway(token, "is behind the leader");
+    requireSentAway(token, "lagging", "is behind the leader");
 
     follower.health().stallUntil(0);
     requireServesAgain();
@@ -76,7 +76,7 @@ class StalledPeerTest {
     fallBehindSnapshot();
     follower.health().refuseSnapshots(1);
 
-    requireSentAway(token, "is waiting for its disk");
+    requireSentAway(token, "disk-stalled", "is waiting for its disk");
 
     follower.health().refuseSnapshots(0);
     requireServesAgain();
@@ -110,7 +110,7 @@ class StalledPeerTest {
     cluster.world.heal();
   }
 
-  private void requireSentAway(long token, String reason) {
+  private void requireSentAway(long token, String code, String reason) {
     rival.call(Reply.Released.class, release(rivalSession, 2, "x", token));
     long until = cluster.world.now() + 6_500_000_000L;
     while (cluster.world.now() < until) {
@@ -121,6 +121,7 @@ class StalledPeerTest {
     Reply.Failed refused = waiter.call(Reply.Failed.class, new Request.KeepAlive(session));
     assertThat(refused.error()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(refused.message()).contains(reason);
+    assertThat(refused.reason()).isEqualTo(code);
     assertThat(follower.service().state()).isEqualTo(new PeerState(true, false, reason));
     assertThat(waiter.events(Event.Granted.class)).isEmpty();
     assertThat(waiter.events(Event.GoingAway.class)).isNotEmpty();

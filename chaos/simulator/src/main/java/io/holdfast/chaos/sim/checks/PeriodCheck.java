@@ -186,8 +186,8 @@ public final class PeriodCheck {
   /** The acquire fails or is cancelled, and no work has begun. */
   public void failed(JobStart start, Throwable failure) {
     start.answered = true;
-    if (failure instanceof InvalidRequestException && start.refusable) {
-      boolean ahead = String.valueOf(failure.getMessage()).contains("clock");
+    if (failure instanceof InvalidRequestException invalid && start.refusable) {
+      boolean ahead = invalid.field().orElse("").equals("period") && invalid.value().isPresent();
       world.coverage().mark("period: refused " + (ahead ? "as ahead" : "below its feature level"));
     } else if (failure instanceof InvalidRequestException
         || !(failure instanceof HoldfastException || failure instanceof CancellationException)) {
@@ -260,10 +260,12 @@ public final class PeriodCheck {
         || (mayGiveUp(start, hold) && losses.hasCause(start, hold));
   }
 
-  /** The exception has its own code, and keeps only the message of {@code request-too-old}. */
+  /** The exception has its own code, and keeps the field of {@code request-too-old}. */
   private boolean lostItsResponse(Throwable failure) {
     return cluster.tenancy().limits().containsKey(Limit.CACHED_ANSWERS)
-        && String.valueOf(failure.getMessage()).contains("responses were acknowledged or dropped");
+        && failure instanceof HoldfastException unknown
+        && unknown.field().orElse("").equals("requestId")
+        && unknown.value().isPresent();
   }
 
   /** Only the end of the session or a refusal ends the retries of a success. */

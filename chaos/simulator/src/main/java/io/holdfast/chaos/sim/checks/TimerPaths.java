@@ -190,7 +190,6 @@ final class TimerPaths implements Ledger.Listener, ClientNetwork.Tap, PeerNetwor
     }
   }
 
-  /** A peer's reasons for {@code unavailable} differ only in their text. */
   @Override
   public void answered(ClientNetwork.Exchange exchange, Reply reply) {
     if (reply instanceof Reply.Failed failed) {
@@ -198,14 +197,14 @@ final class TimerPaths implements Ledger.Listener, ClientNetwork.Tap, PeerNetwor
       markIf(
           failed.error() == ErrorCode.NO_LEADER && millis >= times.holdMillis(),
           "no leader in time");
-      if (failed.message().contains("timed out waiting")) {
+      if (Reply.Failed.TIMEOUT.equals(failed.reason())) {
         markIf(
             true,
             millis >= times.answerMillis()
                 ? "no response in time"
                 : "no response of the former leader");
       }
-      markIf(failed.message().contains("waiting for its disk"), "disk stalled");
+      markIf(Reply.Failed.DISK_STALLED.equals(failed.reason()), "disk stalled");
     }
   }
 

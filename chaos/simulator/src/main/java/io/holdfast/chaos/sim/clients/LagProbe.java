@@ -31,7 +31,7 @@ public final class LagProbe {
   }
 
   private void judge(ServicePeer peer, Reply reply) {
-    if (reply instanceof Reply.Failed failed && failed.message().contains("behind the leader")) {
+    if (reply instanceof Reply.Failed failed && Reply.Failed.LAGGING.equals(failed.reason())) {
       world.coverage().mark("timer: behind the leader");
       if (peer.core().appliedIndex() >= cluster.invariants().committed()) {
         world.violate("liveness", peer.id() + " has applied the whole log, but answers " + reply);
