@@ -170,8 +170,8 @@ final class CompareCommand implements Callable<Integer> {
     for (RunFolder run : runs) {
       RunRecord record = run.read();
       if (record.settings().seed() == seed
-          && record.command().contains(" --time-limit " + timeLimit + " ")
-          && record.command().contains(" --every " + every + " ")) {
+          && record.settings().timeLimitMillis() == Durations.parse(timeLimit).toMillis()
+          && every.equals(record.setup().options().get("--every"))) {
         newest = Optional.of(record);
       }
     }

@@ -5,11 +5,11 @@ import io.holdfast.chaos.descriptor.SystemFile;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.planted.PlantedBugException;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.run.Conductor;
-import io.holdfast.chaos.run.RunSettings;
 import io.holdfast.chaos.simulation.SimulatedConductor;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workload;
@@ -29,7 +29,9 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -350,7 +352,18 @@ final class RunCommand implements Callable<Integer> {
         folder(system, drawn),
         command(drawn),
         peerSettings.stream().map(it -> it.replaceFirst("=", " = ")).toList(),
-        clientSetup.serviceName(system));
+        clientSetup.serviceName(system),
+        recordedOptions());
+  }
+
+  private Map<String, String> recordedOptions() {
+    Map<String, String> options = new TreeMap<>();
+    if (!on.equals(SimulatedConductor.ON)) {
+      options.put("--every", every);
+    }
+    Optional.ofNullable(bug).ifPresent(it -> options.put("--bug", it));
+    Optional.ofNullable(label).ifPresent(it -> options.put("--label", it));
+    return options;
   }
 
   private void checkPeers(SystemUnderTest system) {

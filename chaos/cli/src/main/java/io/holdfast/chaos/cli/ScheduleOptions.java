@@ -2,14 +2,14 @@ package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.chaos.plan.FaultPlan;
+import io.holdfast.chaos.plan.RunSettings;
+import io.holdfast.chaos.plan.Schedule;
+import io.holdfast.chaos.plan.Shrinker;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.run.Conductor;
-import io.holdfast.chaos.run.FaultPlan;
 import io.holdfast.chaos.run.Progress;
-import io.holdfast.chaos.run.RunSettings;
-import io.holdfast.chaos.run.Schedule;
-import io.holdfast.chaos.run.Shrinker;
 import io.holdfast.chaos.run.TrialProgress;
 import io.holdfast.cli.text.Durations;
 import java.io.IOException;

@@ -53,6 +53,8 @@ class CompareCommandTest {
             Map.of(
                 "seed",
                 1,
+                "timeLimitMillis",
+                60_000,
                 "peers",
                 3,
                 "clients",

@@ -301,28 +301,8 @@ public final class Scene {
             .map(
                 it ->
                     it.getValue()
-                        .thenCompose(free -> askAboutFirst(it.getKey(), RETRY_NANOS_MIN))));
-  }
-
-  /**
-   * The pause counts from the sending, so a request that has timed out is repeated at once. A
-   * paused peer then finds one waiting when it resumes, which may be the only one that it gets
-   * wrong.
-   */
-  private CompletableFuture<Void> askAboutFirst(int peer, long pauseNanos) {
-    CompletableFuture<Void> pause = loops.pause(pauseNanos);
-    return asker(peer)
-        .look(locks + FIRST)
-        .thenCompose(
-            isAnswered -> {
-              if (isAnswered) {
-                silent.remove(peer);
-              }
-              return isAnswered || isOver
-                  ? completedFuture(null)
-                  : pause.thenCompose(
-                      over -> askAboutFirst(peer, Math.min(2 * pauseNanos, CHALLENGE_NANOS)));
-            });
+                        .thenCompose(free -> askUntilAnswered(asker(it.getKey()), locks + FIRST))
+                        .thenApply(isAnswered -> isAnswered && silent.remove(it.getKey()))));
   }
 
   /** Without leases the driver says nothing of its TTL, so a hold stays well within it. */
@@ -353,25 +333,31 @@ public final class Scene {
             });
   }
 
-  /** Also completes when the scene is over. */
-  private CompletableFuture<Void> askUntilAnswered(Contender asker, String lock) {
+  /** Completes with false if the scene is over first. */
+  private CompletableFuture<Boolean> askUntilAnswered(Contender asker, String lock) {
     return askUntilAnswered(asker, lock, RETRY_NANOS_MIN);
   }
 
-  private CompletableFuture<Void> askUntilAnswered(Contender asker, String lock, long pauseNanos) {
+  /**
+   * The pause counts from the sending, so a request that has timed out is repeated at once. A
+   * paused peer then finds one waiting when it resumes, which may be the only one that it gets
+   * wrong.
+   */
+  private CompletableFuture<Boolean> askUntilAnswered(
+      Contender asker, String lock, long pauseNanos) {
     if (isOver) {
-      return completedFuture(null);
+      return completedFuture(false);
     }
-    long nextNanos = Math.min(2 * pauseNanos, RETRY_NANOS_MAX);
+    CompletableFuture<Void> pause = loops.pause(pauseNanos);
+    long nanosMax = lock.equals(locks + FIRST) ? CHALLENGE_NANOS : RETRY_NANOS_MAX;
+    long nextNanos = Math.min(2 * pauseNanos, nanosMax);
     return asker
         .look(lock)
         .thenCompose(
             isAnswered ->
                 isAnswered
-                    ? completedFuture(null)
-                    : loops
-                        .pause(pauseNanos)
-                        .thenCompose(over -> askUntilAnswered(asker, lock, nextNanos)));
+                    ? completedFuture(true)
+                    : pause.thenCompose(over -> askUntilAnswered(asker, lock, nextNanos)));
   }
 
   private Contender asker(int peer) {

@@ -27,7 +27,8 @@ public final class Captions {
 
   /** The label of the run, if it has one, with its cluster, workloads and faults. */
   static String configuration(RunRecord record) {
-    return record.option("--label").map(label -> label + ": ").orElse("")
+    String label = record.setup().options().get("--label");
+    return (label == null ? "" : label + ": ")
         + String.join("; ", cluster(record), workloads(record), faults(record));
   }
 

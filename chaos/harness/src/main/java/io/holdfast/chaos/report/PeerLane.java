@@ -1,10 +1,7 @@
 package io.holdfast.chaos.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +14,6 @@ import java.util.TreeMap;
  * @param segments in order of time, without overlap
  */
 record PeerLane(int peer, List<Segment> segments) {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final long FIRST_ROUND_MILLIS_MAX = 500;
 
   /**
@@ -45,17 +41,13 @@ record PeerLane(int peer, List<Segment> segments) {
   /** Reads the samples of a run. Without samples there are no lanes. */
   static List<PeerLane> read(Path samples, long endMillis) throws IOException {
     Map<Integer, List<Segment>> byPeer = new TreeMap<>();
-    if (Files.exists(samples)) {
-      List<String> lines = Files.readAllLines(samples, StandardCharsets.UTF_8);
-      // The peers of a system that reports no roles are not unresponsive.
-      String withoutRole =
-          lines.stream().anyMatch(line -> line.contains("\"role\"")) ? "silent" : "running";
-      for (String line : lines) {
-        JsonNode sample = JSON.readTree(line);
-        List<Segment> segments =
-            byPeer.computeIfAbsent(sample.path("peer").asInt(), peer -> new ArrayList<>());
-        add(segments, sample, state(sample, withoutRole));
-      }
+    List<JsonNode> lines = RunFolder.readLines(samples);
+    // The peers of a system that reports no roles are not unresponsive.
+    String withoutRole = lines.stream().anyMatch(it -> it.has("role")) ? "silent" : "running";
+    for (JsonNode sample : lines) {
+      List<Segment> segments =
+          byPeer.computeIfAbsent(sample.path("peer").asInt(), peer -> new ArrayList<>());
+      add(segments, sample, state(sample, withoutRole));
     }
     List<PeerLane> lanes = new ArrayList<>();
     byPeer.forEach((peer, segments) -> lanes.add(new PeerLane(peer, closed(segments, endMillis))));

@@ -86,7 +86,7 @@ public final class PromiseTable {
     List<Entry> real =
         entries.stream()
             .filter(it -> !it.record().promises().isEmpty() && !it.record().simulated())
-            .filter(it -> it.record().option("--bug").isEmpty())
+            .filter(it -> !it.record().setup().options().containsKey("--bug"))
             .toList();
     StringBuilder html = new StringBuilder();
     grouped(real, it -> Captions.system(it.record()))

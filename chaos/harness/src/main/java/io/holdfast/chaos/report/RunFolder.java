@@ -1,6 +1,7 @@
 package io.holdfast.chaos.report;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
@@ -76,8 +77,15 @@ public record RunFolder(Path path) {
     JSON.writeValue(file.toFile(), value);
   }
 
-  static <T> T readJson(Path file, Class<T> type) throws IOException {
+  public static <T> T readJson(Path file, Class<T> type) throws IOException {
     return JSON.readValue(file.toFile(), type);
+  }
+
+  /** Reads a file of JSON lines, such as the samples. A missing file has none. */
+  public static List<JsonNode> readLines(Path file) throws IOException {
+    return Files.exists(file)
+        ? JSON.readerFor(JsonNode.class).<JsonNode>readValues(Files.readString(file)).readAll()
+        : List.of();
   }
 
   /** Reads the record. */

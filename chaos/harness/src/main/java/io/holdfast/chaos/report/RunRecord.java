@@ -2,6 +2,7 @@ package io.holdfast.chaos.report;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param failures the operations that ended with an error; empty if the run did not count them
  * @param promises the table of promises by faults; empty in records of earlier versions
  * @param failovers one for each fault of a single peer; empty if the run had no healthy clients
+ * @param setup derived from the other fields in records of earlier versions
  */
 public record RunRecord(
     String id,
@@ -35,7 +37,8 @@ public record RunRecord(
     List<Fact> notTested,
     List<Failures> failures,
     List<Cell> promises,
-    List<Failover> failovers) {
+    List<Failover> failovers,
+    Setup setup) {
 
   /** Name of the fact that holds the name of the system under test. */
   public static final String SYSTEM = "System";
@@ -73,6 +76,43 @@ public record RunRecord(
     failures = failures == null ? List.of() : failures;
     promises = promises == null ? List.of() : promises;
     failovers = failovers == null ? List.of() : failovers;
+    setup = setup == null ? EarlierRecords.setup(command, settings, faults) : setup;
+  }
+
+  /** A record whose setup is derived from its command and facts. */
+  public RunRecord(
+      String id,
+      String startedAt,
+      String command,
+      String conclusion,
+      List<String> reasons,
+      List<String> problems,
+      Settings settings,
+      Outcome outcome,
+      List<Fault> faults,
+      List<Judged> judged,
+      List<Finding> findings,
+      List<Fact> notTested,
+      List<Failures> failures,
+      List<Cell> promises,
+      List<Failover> failovers) {
+    this(
+        id,
+        startedAt,
+        command,
+        conclusion,
+        reasons,
+        problems,
+        settings,
+        outcome,
+        faults,
+        judged,
+        findings,
+        notTested,
+        failures,
+        promises,
+        failovers,
+        EarlierRecords.setup(command, settings, faults));
   }
 
   /** A record without counts of lost leases. */
@@ -217,9 +257,7 @@ public record RunRecord(
 
   /** The value of an option in the command, such as {@code --bug}. */
   public Optional<String> option(String name) {
-    List<String> words = List.of(command.split(" "));
-    int at = words.indexOf(name);
-    return at < 0 || at + 1 == words.size() ? Optional.empty() : Optional.of(words.get(at + 1));
+    return EarlierRecords.option(command, name);
   }
 
   /** Whether it ran in the simulator. */
@@ -244,12 +282,12 @@ public record RunRecord(
 
   /** The same with another conclusion. */
   public RunRecord concluded(String word, List<String> why, List<Judged> verdicts) {
-    return new RecordCopy(this).concluded(word, why, verdicts).record();
+    return copy(word, why, outcome, faults, verdicts, notTested, promises, failovers);
   }
 
   /** The same with other results. */
   public RunRecord with(Outcome result, List<Fault> made, List<Fact> untested) {
-    return new RecordCopy(this).results(result, made, untested).record();
+    return copy(conclusion, reasons, result, made, judged, untested, promises, failovers);
   }
 
   /** The faults that were active at some time during the events of a finding. */
@@ -262,12 +300,26 @@ public record RunRecord(
 
   /** The same with a table of promises. */
   public RunRecord withPromises(List<Cell> cells) {
-    return new RecordCopy(this).promises(cells).record();
+    return copy(conclusion, reasons, outcome, faults, judged, notTested, cells, failovers);
   }
 
   /** The same with counts of lost leases. */
   public RunRecord withFailovers(List<Failover> counts) {
-    return new RecordCopy(this).failovers(counts).record();
+    return copy(conclusion, reasons, outcome, faults, judged, notTested, promises, counts);
+  }
+
+  private RunRecord copy(
+      String word,
+      List<String> why,
+      Outcome result,
+      List<Fault> made,
+      List<Judged> verdicts,
+      List<Fact> untested,
+      List<Cell> cells,
+      List<Failover> counts) {
+    return new RunRecord(
+        id, startedAt, command, word, why, problems, settings, result, made, verdicts, findings,
+        untested, failures, cells, counts, setup);
   }
 
   /**
@@ -384,6 +436,24 @@ public record RunRecord(
       int clients,
       long sessionTtlMillis,
       List<Fact> facts) {}
+
+  /**
+   * What checks and reports need to know of how the run was made.
+   *
+   * @param options the values of {@code --bug}, {@code --every} and {@code --label}, if it had them
+   * @param shapes those that the user selected; empty for the default
+   * @param countingRule whether faults count by the rule in the fact {@link #COUNTING}
+   * @param leaseChecks whether its version tested leases with the ordinary TTL
+   * @param scenes whether its faults were meant to have scenes
+   * @param noScenesWhy why none could be played, or null
+   */
+  public record Setup(
+      Map<String, String> options,
+      List<String> shapes,
+      boolean countingRule,
+      boolean leaseChecks,
+      boolean scenes,
+      @Nullable String noScenesWhy) {}
 
   /**
    * The result of the run.

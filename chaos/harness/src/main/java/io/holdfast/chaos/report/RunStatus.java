@@ -16,7 +16,7 @@ public record RunStatus(String conclusion, String label, String style, String ex
   /** The status of a run. */
   public static RunStatus of(RunRecord record) {
     String word = record.conclusion();
-    Optional<String> bug = record.option("--bug");
+    Optional<String> bug = Optional.ofNullable(record.setup().options().get("--bug"));
     if (bug.isPresent()) {
       return planted(record, "planted bug " + bug.get());
     }

@@ -1,11 +1,9 @@
 package io.holdfast.chaos.report;
 
-import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.nemesis.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Says which shapes the faults of a run had. */
@@ -19,22 +17,12 @@ public final class ShapeCounts {
   /** The recorded shape of a series of faults without other traffic than that of their scenes. */
   public static final String SCENES = "scenes";
 
-  /** Name of the fact that lists the shapes that the user selected; absent for the default. */
-  static final String SELECTED = "Selected shapes";
+  /** Name of the fact that shows the shapes that the user selected; absent for the default. */
+  public static final String SELECTED = "Selected shapes";
 
   private static final int SLOW_SECONDS = 2;
 
   private ShapeCounts() {}
-
-  /** Records that a run has only these shapes, so that no other is reported as not met. */
-  public static Fact selection(Set<Shape> shapes) {
-    return new Fact(
-        SELECTED, String.join(", ", shapes.stream().sorted().map(Shape::title).toList()));
-  }
-
-  private static boolean isSelected(RunRecord record, Shape shape) {
-    return record.fact(SELECTED).map(it -> it.contains(shape.title())).orElse(true);
-  }
 
   /**
    * The shapes of the faults that count, and the other selected ones; empty if the run recorded
@@ -44,13 +32,14 @@ public final class ShapeCounts {
     if (record.faults().stream().allMatch(it -> it.shape() == null)) {
       return Optional.empty();
     }
+    List<String> selected = record.setup().shapes();
     List<String> met = new ArrayList<>();
     List<String> missed = new ArrayList<>();
     for (Shape shape : Shape.values()) {
       long count = count(record, shape.title());
       if (count > 0) {
         met.add(count + " " + shape.title() + (shape == Shape.BRIEF ? slowBriefs(record) : ""));
-      } else if (isSelected(record, shape)) {
+      } else if (selected.isEmpty() || selected.contains(shape.title())) {
         missed.add(shape.title());
       }
     }

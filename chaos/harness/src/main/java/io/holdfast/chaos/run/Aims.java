@@ -6,8 +6,9 @@ import io.holdfast.chaos.nemesis.Aim;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Targets;
+import io.holdfast.chaos.plan.FaultPlan.Planned;
+import io.holdfast.chaos.plan.ShapedPlan;
 import io.holdfast.chaos.report.ShapeCounts;
-import io.holdfast.chaos.run.FaultPlan.Planned;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -81,22 +82,6 @@ final class Aims {
     while (successor(cluster, former).isEmpty() && System.nanoTime() - deadline < 0) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
-  }
-
-  /** What a user should know about faults of all peers before the first one. */
-  static Optional<String> notice(FaultPlan plan) {
-    List<String> hitting =
-        plan.faults().stream()
-            .filter(it -> it.shape() == Shape.ALL_PEERS)
-            .map(Planned::nemesis)
-            .distinct()
-            .sorted()
-            .toList();
-    return hitting.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            String.join(", ", hitting)
-                + " will also hit all peers at once, unless --shapes leaves out all-peers");
   }
 
   /** The shape that a fault really had, as a run records it. */

@@ -9,6 +9,8 @@ import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.chaos.plan.RunSettings;
+import io.holdfast.chaos.plan.Schedule;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workload;
@@ -196,7 +198,9 @@ public final class Attack {
             seed,
             folder,
             command,
-            List.of());
+            List.of(),
+            system.name(),
+            Map.of());
     return new Conductor(testbed, settings, schedule, progress).run();
   }
 }

@@ -1,12 +1,16 @@
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.clients.Daemons;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.StateDigest;
 import io.holdfast.chaos.report.Captions;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -18,14 +22,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Compares the peers' states after each fault, in a thread of its own. A peer that restores its
- * state wrongly may equal the others again once the sessions have ended.
+ * Compares the peers' states at the end, and in a thread of its own after each fault. A peer that
+ * restores its state wrongly may equal the others again once the sessions have ended.
  *
  * <p>The clients go on writing, so it asks all peers at once, and repeats that until each has
  * reported an index that another has reported too. The next fault ends the attempt.
  */
 final class DigestWatch implements AutoCloseable {
   private static final long INTERVAL_MILLIS = 40;
+  private static final long FINAL_INTERVAL_MILLIS = 200;
+  private static final long FINAL_NANOS_MAX = 30_000_000_000L;
 
   /** A digest scans the whole state, and at a high rate the indexes may never meet. */
   private static final int ROUNDS_MAX = 100;
@@ -35,7 +41,8 @@ final class DigestWatch implements AutoCloseable {
   private final Consumer<String> differ;
   private final CountDownLatch ending = new CountDownLatch(1);
   private final AtomicInteger compared = new AtomicInteger();
-  private final ExecutorService threads = Executors.newCachedThreadPool(DigestWatch::thread);
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(Daemons.named("chaos-digests"));
   private volatile boolean hasDiffered;
 
   /**
@@ -50,12 +57,6 @@ final class DigestWatch implements AutoCloseable {
     if (cluster.hasDigests()) {
       threads.execute(this::run);
     }
-  }
-
-  private static Thread thread(Runnable work) {
-    Thread thread = new Thread(work, "chaos-digests");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** What to add to the sentence about the final comparison, in a run with this many faults. */
@@ -104,9 +105,9 @@ final class DigestWatch implements AutoCloseable {
       }
       for (int at = 0; at < peers.size(); at++) {
         int peer = peers.get(at);
-        digests.get(at).ifPresent(it -> Digests.note(byIndex, peer, it));
+        digests.get(at).ifPresent(it -> note(byIndex, peer, it));
       }
-      Optional<String> conflict = Digests.conflict(byIndex);
+      Optional<String> conflict = conflict(byIndex);
       if (conflict.isPresent()) {
         return conflict;
       }
@@ -134,5 +135,66 @@ final class DigestWatch implements AutoCloseable {
   @Override
   public void close() {
     ending.countDown();
+  }
+
+  /**
+   * After the clients have ended, asks until all peers have applied the same index.
+   *
+   * @return a sentence for the report
+   */
+  String compareAtEnd(Consumer<String> onProblem) throws InterruptedException {
+    if (!cluster.hasDigests()) {
+      return "the states of the peers were not compared: the system reports no digest";
+    }
+    long deadline = System.nanoTime() + FINAL_NANOS_MAX;
+    Map<Long, Map<Integer, String>> byIndex = new TreeMap<>();
+    int answers;
+    do {
+      answers = 0;
+      Set<Long> indexes = new HashSet<>();
+      for (int peer : cluster.peers()) {
+        Optional<StateDigest> digest = cluster.digest(peer);
+        if (digest.isPresent()) {
+          answers++;
+          indexes.add(digest.get().appliedIndex());
+          note(byIndex, peer, digest.get());
+        }
+      }
+      Optional<String> conflict = conflict(byIndex);
+      if (conflict.isPresent()) {
+        differ.accept(conflict.get());
+        return conflict.get();
+      }
+      if (answers == cluster.peers().size() && indexes.size() == 1) {
+        long index = indexes.iterator().next();
+        String digest = Objects.requireNonNull(byIndex.get(index)).values().iterator().next();
+        return "the states of all %s peers are equal at index %s (digest %s)"
+            .formatted(answers, index, digest);
+      }
+      TimeUnit.MILLISECONDS.sleep(FINAL_INTERVAL_MILLIS);
+    } while (System.nanoTime() - deadline < 0);
+    String sentence =
+        answers == 0
+            ? "the peers reported no state digest"
+            : "the peers did not reach the same log index within 30 s: digests at " + byIndex;
+    onProblem.accept(sentence);
+    return sentence;
+  }
+
+  /** Keeps enough of a digest to tell two states apart, and little enough to read. */
+  private static void note(Map<Long, Map<Integer, String>> byIndex, int peer, StateDigest state) {
+    String digest = state.digest().substring(0, Math.min(12, state.digest().length()));
+    byIndex.computeIfAbsent(state.appliedIndex(), index -> new TreeMap<>()).put(peer, digest);
+  }
+
+  private static Optional<String> conflict(Map<Long, Map<Integer, String>> byIndex) {
+    for (Map.Entry<Long, Map<Integer, String>> entry : byIndex.entrySet()) {
+      if (new HashSet<>(entry.getValue().values()).size() > 1) {
+        return Optional.of(
+            "the peers' states differ at log index %s: digests %s"
+                .formatted(entry.getKey(), entry.getValue()));
+      }
+    }
+    return Optional.empty();
   }
 }

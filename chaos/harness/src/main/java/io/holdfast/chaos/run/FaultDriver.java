@@ -1,5 +1,6 @@
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.clients.Daemons;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.history.Recorder;
@@ -7,9 +8,11 @@ import io.holdfast.chaos.hold.Holds;
 import io.holdfast.chaos.hold.Scene;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Reservations;
-import io.holdfast.chaos.report.RunRecord.Exposure;
-import io.holdfast.chaos.run.FaultPlan.Planned;
-import io.holdfast.chaos.run.HealthyLog.PeerFault;
+import io.holdfast.chaos.plan.Draft;
+import io.holdfast.chaos.plan.FaultPlan;
+import io.holdfast.chaos.plan.FaultPlan.Planned;
+import io.holdfast.chaos.plan.OverdueLocks;
+import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.workload.Leases;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +21,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,12 +28,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Injects the planned faults, verifies and heals them. Each lane of the plan has its own thread.
@@ -47,10 +48,10 @@ import org.jspecify.annotations.Nullable;
  *       or while kills, pauses and power faults together hit only a minority.
  * </ul>
  */
-public final class FaultDriver implements AutoCloseable {
+final class FaultDriver implements AutoCloseable {
 
   /** For how long a fault waits for its hold, or for the peers to recover. */
-  private static final long RECOVERY_MILLIS_MAX = 60_000;
+  static final long RECOVERY_MILLIS_MAX = 60_000;
 
   private static final long POLL_MILLIS = 250;
 
@@ -63,16 +64,6 @@ public final class FaultDriver implements AutoCloseable {
   private ToLongFunction<Planned> rounds = planned -> 0;
   private long limitMillis = Long.MAX_VALUE;
   private Supplier<Optional<Scene>> scenes = Optional::empty;
-
-  FaultDriver(
-      ClusterUnderTest cluster,
-      Recorder recorder,
-      Holds holds,
-      Recovery recovery,
-      LongSupplier nowNanos,
-      Progress progress) {
-    this(cluster, recorder, holds, recovery, nowNanos, progress, RECOVERY_MILLIS_MAX);
-  }
 
   FaultDriver(
       ClusterUnderTest cluster,
@@ -98,37 +89,13 @@ public final class FaultDriver implements AutoCloseable {
             new CopyOnWriteArrayList<>());
   }
 
-  /** A fault that was made, or tried. */
-  public record Made(
-      Planned planned,
-      long startMillis,
-      long stopMillis,
-      String description,
-      @Nullable String verified,
-      @Nullable String error,
-      @Nullable Exposure exposure,
-      @Nullable String shape) {
-    /** A fault without a shape. */
-    public Made(
-        Planned planned,
-        long startMillis,
-        long stopMillis,
-        String description,
-        @Nullable String verified,
-        @Nullable String error,
-        @Nullable Exposure exposure) {
-      this(planned, startMillis, stopMillis, description, verified, error, exposure, null);
-    }
-  }
-
   /** The healed faults, in the order of their start. */
-  List<Made> made() {
-    return stage.made().stream().sorted(Comparator.comparingLong(Made::startMillis)).toList();
+  List<Fault> made() {
+    return stage.made().stream().sorted(Comparator.comparingLong(Fault::startMillis)).toList();
   }
 
-  /** The faults that hit a single peer. */
-  List<PeerFault> peerFaults() {
-    return List.copyOf(stage.peerFaults());
+  Episode.Stage stage() {
+    return stage;
   }
 
   /** How far faults overlapped; empty for a plan with one lane. */
@@ -176,11 +143,6 @@ public final class FaultDriver implements AutoCloseable {
     return Set.copyOf(omitted);
   }
 
-  /** As {@link ActiveFaults#calm}. */
-  OptionalLong calm() {
-    return stage.active().calm();
-  }
-
   /**
    * Starts the lanes.
    *
@@ -201,10 +163,7 @@ public final class FaultDriver implements AutoCloseable {
             drawn && lanes.size() > 1);
     stage.gate().startSchedule();
     for (List<Planned> lane : lanes) {
-      Thread thread = new Thread(() -> runLane(lane, shared), "chaos-faults-" + threads.size());
-      thread.setDaemon(true);
-      threads.add(thread);
-      thread.start();
+      threads.add(Daemons.start("chaos-faults-" + threads.size(), () -> runLane(lane, shared)));
     }
   }
 
@@ -219,11 +178,6 @@ public final class FaultDriver implements AutoCloseable {
   /** The time since {@link #start}, without the time in which faults waited for their holds. */
   private long scheduleMillis() {
     return stage.gate().scheduleMillis();
-  }
-
-  /** Waits, for a limited time, until the last hold has its answer, or the run stops. */
-  void awaitHolds(BooleanSupplier stopped) throws InterruptedException {
-    stage.gate().awaitSettled(stopped);
   }
 
   /** Whether every lane has healed its last fault. */
@@ -283,17 +237,18 @@ public final class FaultDriver implements AutoCloseable {
     // A plan without shapes keeps to its times, whether it is drawn or replayed.
     if (series.get(0).shape() != null && !shared.overlapping()) {
       stage.gate().awaitRecovery(stage.halted()::get);
-      stage.gate().awaitLocks(shared.overdue(), stage.halted()::get, this::announceWait);
+      Consumer<String> announce = lock -> stage.say("waiting for the overdue lock " + lock);
+      stage.gate().awaitLocks(shared.overdue(), stage.halted()::get, announce);
     }
     if (isTooLate(series.get(0))) {
       omitted.addAll(series);
       return;
     }
     round.accumulateAndGet(rounds.applyAsLong(series.get(0)), Math::max);
-    Episode last = null;
+    TrafficEpisode last = null;
     try {
       for (Planned planned : series) {
-        if (last != null && (stage.halted().get() || last.hasFailed())) {
+        if (last != null && (stage.halted().get() || last.error != null)) {
           return;
         }
         // It prepares while the fault waits for its hold, or for the gap within a pair.
@@ -301,13 +256,8 @@ public final class FaultDriver implements AutoCloseable {
         if (last != null) {
           TimeUnit.MILLISECONDS.sleep(planned.atMillis() - last.planned().endMillis());
         }
-        last =
-            new Episode(
-                stage,
-                Objects.requireNonNull(shared.nemeses().get(planned.nemesis())),
-                planned,
-                last,
-                scene);
+        Nemesis nemesis = Objects.requireNonNull(shared.nemeses().get(planned.nemesis()));
+        last = new TrafficEpisode(stage, nemesis, planned, last, scene);
         last.run(shared.reservations(), shared.overlapping());
       }
     } finally {
@@ -315,12 +265,6 @@ public final class FaultDriver implements AutoCloseable {
         last.endSpan();
       }
     }
-  }
-
-  private void announceWait(String lock) {
-    stage
-        .progress()
-        .say(at(stage.nowMillis().getAsLong()) + "waiting for the overdue lock " + lock);
   }
 
   static String at(long millis) {

@@ -9,12 +9,13 @@ import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockDriver.Hold;
 import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.history.Outcomes;
+import io.holdfast.chaos.judge.HealthyLog;
+import io.holdfast.chaos.judge.HealthyLog.Lease;
+import io.holdfast.chaos.judge.HealthyLog.PeerFault;
+import io.holdfast.chaos.judge.HealthyLog.Terms;
+import io.holdfast.chaos.judge.HealthyLog.Try;
+import io.holdfast.chaos.judge.Span;
 import io.holdfast.chaos.report.FailoverTable;
-import io.holdfast.chaos.run.HealthyLog.Lease;
-import io.holdfast.chaos.run.HealthyLog.PeerFault;
-import io.holdfast.chaos.run.HealthyLog.Span;
-import io.holdfast.chaos.run.HealthyLog.Terms;
-import io.holdfast.chaos.run.HealthyLog.Try;
 import io.holdfast.chaos.system.SystemUnderTest.FailoverPromise;
 import io.holdfast.chaos.workload.Environment;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that no workload pauses or crashes, and whose locks nobody else wants. Some hold a lease
- * throughout the run, and one keeps trying for a free lock. {@link Failovers} judges what they saw.
+ * throughout the run, and one keeps trying for a free lock. {@code Failovers} judges what they saw.
  *
  * <p>The shortest TTL that the system's promise covers is among theirs, because a default fault
  * does not outlast a much longer one. For the workloads' loop.

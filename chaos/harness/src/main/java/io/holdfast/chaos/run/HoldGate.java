@@ -2,6 +2,7 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.hold.Holds;
 import io.holdfast.chaos.nemesis.Nemesis;
+import io.holdfast.chaos.plan.OverdueLocks;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -14,10 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Delays faults until a contended hold is in place, so that they {@linkplain Counting count}. While
- * the service grants nothing, it is the {@linkplain Recovery deadline for recovery} that ends the
- * wait. The schedule's clock stops meanwhile, which keeps the intervals between later faults.
- * Thread-safe.
+ * Delays faults until a contended hold is in place, so that they count. While the service grants
+ * nothing, it is the {@linkplain Recovery deadline for recovery} that ends the wait. The schedule's
+ * clock stops meanwhile, which keeps the intervals between later faults. Thread-safe.
  */
 final class HoldGate {
   private static final long POLL_MILLIS = 20;

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.clients.ClientProcesses;
+import io.holdfast.chaos.clients.Daemons;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.LockDriver;
@@ -37,15 +38,9 @@ final class RealEnvironment implements Environment, HoldClients, AutoCloseable {
     this.addresses = List.copyOf(addresses);
     this.random = new SplittableRandom(seed);
     this.broken = broken;
-    this.loop = new ScheduledThreadPoolExecutor(1, RealEnvironment::thread);
+    this.loop = new ScheduledThreadPoolExecutor(1, Daemons.named("chaos-workloads"));
     this.loop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     this.drivers = drivers;
-  }
-
-  private static Thread thread(Runnable work) {
-    Thread thread = new Thread(work, "chaos-workloads");
-    thread.setDaemon(true);
-    return thread;
   }
 
   @Override

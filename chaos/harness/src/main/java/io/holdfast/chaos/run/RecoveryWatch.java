@@ -1,5 +1,6 @@
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.clients.Daemons;
 import io.holdfast.chaos.run.Recovery.Failure;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -16,9 +17,7 @@ final class RecoveryWatch implements AutoCloseable {
   private volatile boolean closed;
 
   RecoveryWatch(Recovery recovery, Consumer<Failure> failed) {
-    this.thread = new Thread(() -> run(recovery, failed), "chaos-recovery");
-    this.thread.setDaemon(true);
-    this.thread.start();
+    this.thread = Daemons.start("chaos-recovery", () -> run(recovery, failed));
   }
 
   private void run(Recovery recovery, Consumer<Failure> failed) {

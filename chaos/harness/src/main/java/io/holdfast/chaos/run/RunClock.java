@@ -1,14 +1,29 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.history.Recorder;
+import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.workload.Problems.Problem;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Waits, and reports the progress of the run meanwhile. A stop ends every wait. */
 record RunClock(
-    RealEnvironment environment, Recorder recorder, Progress progress, CompletableFuture<?> stop) {
+    RealEnvironment environment,
+    Recorder recorder,
+    Progress progress,
+    CompletableFuture<Stop> stop) {
   static final long TICK_MILLIS = 500;
+  private static final long POLL_MILLIS = 50;
+
+  /**
+   * Why a run ends early: a driver broke the protocol, or the cluster did not recover. Later
+   * problems may follow from that, so they do not count.
+   */
+  record Stop(String how, List<Problem> earlier, Optional<RunRecord.Finding> violation) {}
 
   /** Ends the phases of a run that stops early. */
   static final class Stopped extends RuntimeException {
@@ -25,6 +40,10 @@ record RunClock(
             () -> CompletableFuture.anyOf(task.get(), stop).thenRun(() -> {}), millis);
     endIfStopped();
     return ended;
+  }
+
+  void say(String line) {
+    progress.say(FaultDriver.at(nowMillis()) + line);
   }
 
   void endIfStopped() {
@@ -48,6 +67,12 @@ record RunClock(
                   counts.fail(),
                   counts.unknown()));
       left = millis - nowMillis();
+    }
+  }
+
+  void waitFor(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      waitUntil(nowMillis() + POLL_MILLIS);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.history.Recorder;
+import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.workload.Leases;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Problems.Problem;
@@ -15,7 +16,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -82,17 +82,12 @@ final class RunningWorkloads {
   /** Drains the clients, and then makes the final reads. */
   void finish() throws InterruptedException, IOException {
     recorder.mark("harness", "phase", "drain");
-    long began = environment.nowNanos();
+    long began = clock.nowMillis();
     awaitWorkloads(Workload.Running::drain, DRAIN_MILLIS_MAX, "clients did not finish");
     recorder.mark("harness", "phase", "final reads");
     awaitWorkloads(Workload.Running::finish, FINISH_MILLIS_MAX, "final reads did not end");
-    clock
-        .progress()
-        .say(
-            FaultDriver.at(TimeUnit.NANOSECONDS.toMillis(environment.nowNanos()))
-                + "clients drained and final reads completed in "
-                + TimeUnit.NANOSECONDS.toMillis(environment.nowNanos() - began)
-                + " ms");
+    clock.say(
+        "clients drained and final reads completed in " + (clock.nowMillis() - began) + " ms");
     recorder.flush();
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.chaos.run;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.chaos.clients.Daemons;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import io.holdfast.chaos.cluster.PeerStatus;
@@ -40,9 +41,7 @@ final class Sampler implements AutoCloseable {
     this.recorder = recorder;
     this.out = out;
     this.nowNanos = nowNanos;
-    this.thread = new Thread(this::run, "chaos-sampler");
-    this.thread.setDaemon(true);
-    this.thread.start();
+    this.thread = Daemons.start("chaos-sampler", this::run);
   }
 
   private void run() {

@@ -1,4 +1,4 @@
-/** One attack from beginning to end, and the judgement of what its clients saw. */
+/** Runs a plan against a cluster, and records what happens. Start with {@link Attack}. */
 @NullMarked
 package io.holdfast.chaos.run;
 

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.chaos.clients.ClientProcesses;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.descriptor.SystemFile;
+import io.holdfast.chaos.judge.Assessment;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.chaos.plan.RunSettings;
+import io.holdfast.chaos.plan.Schedule;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
@@ -58,7 +61,7 @@ class BrokenDriverTest {
     assertThat(record.conclusion()).isEqualTo("unknown");
     assertThat(record.reasons()).singleElement().asString().contains(reason);
     assertThat(record.shown(record.judged().get(0))).isEqualTo("not tested");
-    assertThat(Conductor.judgeAgain(folder()).reasons()).isEqualTo(record.reasons());
+    assertThat(Assessment.again(folder()).reasons()).isEqualTo(record.reasons());
   }
 
   @Test
@@ -118,8 +121,10 @@ class BrokenDriverTest {
               1,
               folder().path(),
               "test",
-              List.of());
-      return new Conductor(new Memory(), settings, Progress.to(line -> {})).run();
+              List.of(),
+              system.name(),
+              Map.of());
+      return new Conductor(new Memory(), settings, Schedule.DEFAULT, Progress.to(line -> {})).run();
     }
   }
 

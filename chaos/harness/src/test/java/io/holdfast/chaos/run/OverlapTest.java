@@ -10,7 +10,9 @@ import io.holdfast.chaos.nemesis.Made;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.nemesis.Scope;
-import io.holdfast.chaos.run.FaultPlan.Planned;
+import io.holdfast.chaos.plan.FaultPlan;
+import io.holdfast.chaos.plan.FaultPlan.Planned;
+import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.workload.Availability;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -50,7 +52,7 @@ class OverlapTest {
    * Starts the faults at once, each in its own lane. They fail their verification if they share a
    * peer.
    */
-  private List<FaultDriver.Made> together(String... names) throws InterruptedException {
+  private List<RunRecord.Fault> together(String... names) throws InterruptedException {
     List<Planned> faults = new ArrayList<>();
     for (String name : names) {
       faults.add(new Planned(name, 0, 100, 7, faults.size()));
@@ -58,7 +60,13 @@ class OverlapTest {
     FakeCluster cluster = new FakeCluster(3);
     try (FaultDriver driver =
         new FaultDriver(
-            cluster, recorder, new NoHolds(), recovery(), this::now, Progress.to(line -> {}))) {
+            cluster,
+            recorder,
+            new NoHolds(),
+            recovery(),
+            this::now,
+            Progress.to(line -> {}),
+            FaultDriver.RECOVERY_MILLIS_MAX)) {
       driver.start(new FaultPlan(faults), CommonNemeses.all(), false);
       while (!driver.isDone()) {
         Thread.sleep(10);
@@ -128,7 +136,8 @@ class OverlapTest {
             new NoHolds(),
             recovery(),
             this::now,
-            Progress.to(line -> {}));
+            Progress.to(line -> {}),
+            FaultDriver.RECOVERY_MILLIS_MAX);
     driver.start(plan, List.of(deaf), false);
     injecting.await();
 
@@ -139,8 +148,7 @@ class OverlapTest {
   }
 
   /** Runs a kill that cannot be verified, and then a pause. */
-  private List<FaultDriver.Made> afterAFailedFault(boolean peerReturns)
-      throws InterruptedException {
+  private List<RunRecord.Fault> afterAFailedFault(boolean peerReturns) throws InterruptedException {
     Nemesis broken =
         new Nemesis() {
           @Override
@@ -192,7 +200,7 @@ class OverlapTest {
   void noFaultFollowsOneThatLostAPeer() throws InterruptedException {
     assertThat(afterAFailedFault(false))
         .singleElement()
-        .extracting(FaultDriver.Made::error)
+        .extracting(RunRecord.Fault::error)
         .asString()
         .matches("the disk is gone; peer . did not recover, so no further faults were started");
   }
@@ -200,7 +208,7 @@ class OverlapTest {
   @Test
   void faultsContinueAfterAFailedOneWhosePeersRecovered() throws InterruptedException {
     assertThat(afterAFailedFault(true))
-        .extracting(FaultDriver.Made::error)
+        .extracting(RunRecord.Fault::error)
         .containsExactly("the disk is gone", null);
   }
 

@@ -11,7 +11,10 @@ import io.holdfast.chaos.nemesis.Aim;
 import io.holdfast.chaos.nemesis.CommonNemeses;
 import io.holdfast.chaos.nemesis.Readiness;
 import io.holdfast.chaos.nemesis.Shape;
-import io.holdfast.chaos.run.FaultPlan.Planned;
+import io.holdfast.chaos.plan.Draft;
+import io.holdfast.chaos.plan.FaultPlan;
+import io.holdfast.chaos.plan.FaultPlan.Planned;
+import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.workload.Leases;
 import io.holdfast.chaos.workload.Overdue;
 import java.io.IOException;
@@ -58,13 +61,19 @@ class ShapedFaultsTest {
     return System.nanoTime() - origin + skippedNanos.get();
   }
 
-  private List<FaultDriver.Made> run(Planned... faults) throws IOException, InterruptedException {
+  private List<RunRecord.Fault> run(Planned... faults) throws IOException, InterruptedException {
     Recorder recorder = new Recorder(Writer.nullWriter(), this::now);
     RecoveryWatch watch = new RecoveryWatch(recovery, failure -> {});
     try (watch;
         FaultDriver driver =
             new FaultDriver(
-                cluster, recorder, new Spans(), recovery, this::now, Progress.to(this::hear))) {
+                cluster,
+                recorder,
+                new Spans(),
+                recovery,
+                this::now,
+                Progress.to(this::hear),
+                FaultDriver.RECOVERY_MILLIS_MAX)) {
       driver.watch(leases);
       FaultPlan plan = new FaultPlan(List.of(faults));
       driver.limit(new Draft(plan, roundsMillis), limitMillis);
@@ -78,21 +87,21 @@ class ShapedFaultsTest {
   }
 
   private static Planned fault(String nemesis, long atMillis, Shape shape, boolean follows) {
-    return new Planned(nemesis, atMillis, 1, 7 + atMillis, 0, shape, follows);
+    return new Planned(nemesis, atMillis, 1, 7 + atMillis, 0, shape, follows, false);
   }
 
   @Test
   void secondFaultHitsTheSamePeerBeforeItIsReadyAndSharesTheHold() throws Exception {
     cluster.probesUntilReady = Integer.MAX_VALUE;
 
-    List<FaultDriver.Made> made =
+    List<RunRecord.Fault> made =
         run(fault("kill", 0, Shape.SAME_PEER, false), fault("pause", 2, Shape.SAME_PEER, true));
 
     String peer = events.get(1).substring("kill ".length());
     assertThat(events)
         .containsExactly(
             "join", "kill " + peer, "start " + peer, "pause " + peer, "start " + peer, "end");
-    assertThat(made).map(FaultDriver.Made::shape).containsExactly("first-of-pair", "same-peer");
+    assertThat(made).map(RunRecord.Fault::shape).containsExactly("first-of-pair", "same-peer");
     assertThat(made).allMatch(it -> it.error() == null && "1".equals(it.exposure().hold()));
   }
 
@@ -102,7 +111,7 @@ class ShapedFaultsTest {
     roundsMillis = List.of(2L, 6L);
     skipsAt = "pause (brief)";
 
-    List<FaultDriver.Made> made =
+    List<RunRecord.Fault> made =
         run(
             fault("kill", 0, Shape.BRIEF, false),
             fault("pause", 2, Shape.BRIEF, false),
@@ -110,18 +119,18 @@ class ShapedFaultsTest {
             fault("kill", 6, Shape.SAME_PEER, false),
             fault("kill", 8, Shape.SAME_PEER, true));
 
-    assertThat(made).map(it -> it.planned().atMillis()).containsExactly(0L, 2L, 4L);
+    assertThat(made).map(RunRecord.Fault::seed).containsExactly(7L, 9L, 11L);
   }
 
   @Test
   void secondFaultHitsTheSuccessorOfTheLeader() throws Exception {
-    List<FaultDriver.Made> made =
+    List<RunRecord.Fault> made =
         run(
             fault("kill", 0, Shape.NEW_LEADER, false),
             fault("partition", 2, Shape.NEW_LEADER, true));
 
     assertThat(made)
-        .map(FaultDriver.Made::description)
+        .map(RunRecord.Fault::description)
         .containsExactly("killed peer 2 (the leader)", "cut peer 3 (the leader) off");
     assertThat(made.get(1).shape()).isEqualTo("new-leader");
   }
@@ -142,13 +151,13 @@ class ShapedFaultsTest {
     cluster.together = new Phaser(3);
     cluster.probesUntilReady = 3;
 
-    List<FaultDriver.Made> made =
+    List<RunRecord.Fault> made =
         run(
             fault("kill", 0, Shape.ALL_PEERS, false),
             fault("partition", 2, Shape.ALL_PEERS, false));
 
     assertThat(made)
-        .map(FaultDriver.Made::description)
+        .map(RunRecord.Fault::description)
         .containsExactly("killed peers 1, 2, 3 (all)", "cut every peer off");
     assertThat(events).contains("cut 6 links, ready: true");
   }
@@ -162,7 +171,7 @@ class ShapedFaultsTest {
     cluster.together = new Phaser(3);
 
     assertThat(run(fault("kill-all", 0, Shape.BRIEF, false)))
-        .map(FaultDriver.Made::description)
+        .map(RunRecord.Fault::description)
         .containsExactly("killed peers 1, 2, 3 (all)");
   }
 
@@ -183,7 +192,7 @@ class ShapedFaultsTest {
   void briefCutThatLosesNothingDoesNotCountAndOnlyALongerOneFails() throws Exception {
     cluster.lost = 0;
 
-    List<FaultDriver.Made> made =
+    List<RunRecord.Fault> made =
         run(fault("partition", 0, Shape.BRIEF, false), fault("partition", 2, Shape.SPACED, false));
 
     assertThat(made.get(0).error()).isNull();
@@ -195,7 +204,7 @@ class ShapedFaultsTest {
   void cutThatWasNotHealedIsTriedAgainAndIsNotHeldAgainstTheService() throws Exception {
     cluster.refusesHeal.set(true);
 
-    List<FaultDriver.Made> made = run(fault("partition", 0, Shape.ALL_PEERS, false));
+    List<RunRecord.Fault> made = run(fault("partition", 0, Shape.ALL_PEERS, false));
 
     assertThat(made.get(0).error()).isEqualTo("it could not be healed: no shell");
     assertThat(cluster.isCut).isFalse();
@@ -233,7 +242,7 @@ class ShapedFaultsTest {
     assertThat(run(ofLeader).get(0).error()).isEqualTo("no process");
     recovery.exits().add(cluster.leader, 0, now() / 1_000_000, "it exited", "");
 
-    FaultDriver.Made made = run(ofLeader).get(0);
+    RunRecord.Fault made = run(ofLeader).get(0);
 
     assertThat(made.error()).isNull();
     assertThat(made.exposure().harmlessWhy()).contains("a server had ended by itself");

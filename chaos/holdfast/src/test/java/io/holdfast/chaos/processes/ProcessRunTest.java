@@ -6,14 +6,14 @@ import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.holdfast.workload.HoldfastWorkloads;
 import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.chaos.plan.FaultPlan;
+import io.holdfast.chaos.plan.FaultPlan.Planned;
+import io.holdfast.chaos.plan.RunSettings;
+import io.holdfast.chaos.plan.Schedule;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.run.Conductor;
-import io.holdfast.chaos.run.FaultPlan;
-import io.holdfast.chaos.run.FaultPlan.Planned;
 import io.holdfast.chaos.run.Progress;
-import io.holdfast.chaos.run.RunSettings;
-import io.holdfast.chaos.run.Schedule;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,11 +54,11 @@ class ProcessRunTest {
     FaultPlan plan =
         new FaultPlan(
             List.of(
-                new Planned("pause", 1_000, 2_500, 1, 0, Shape.SPACED, false),
-                new Planned("kill", 4_000, 2_500, 2, 0, Shape.SPACED, false),
-                new Planned("partition", 7_000, 100, 3, 0, Shape.NEW_LEADER, false),
-                new Planned("pause", 7_110, 100, 4, 0, Shape.NEW_LEADER, true),
-                new Planned("kill", 8_000, 10, 5, 0, Shape.ALL_PEERS, false),
+                new Planned("pause", 1_000, 2_500, 1, 0, Shape.SPACED, false, false),
+                new Planned("kill", 4_000, 2_500, 2, 0, Shape.SPACED, false, false),
+                new Planned("partition", 7_000, 100, 3, 0, Shape.NEW_LEADER, false, false),
+                new Planned("pause", 7_110, 100, 4, 0, Shape.NEW_LEADER, true, false),
+                new Planned("kill", 8_000, 10, 5, 0, Shape.ALL_PEERS, false, false),
                 new Planned("partition", 10_000, 4_000, 6, 0, null, false, true)));
 
     RunRecord record =
@@ -157,7 +158,9 @@ class ProcessRunTest {
             4711,
             root.resolve("run"),
             "none",
-            List.of());
+            List.of(),
+            new Holdfast().name(),
+            Map.of());
     return new Conductor(testbed, settings, schedule, SILENT).run();
   }
 }

@@ -2,15 +2,13 @@ package io.holdfast.chaos.simulation;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.holdfast.Holdfast;
+import io.holdfast.chaos.judge.Assessment;
+import io.holdfast.chaos.judge.Course;
+import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
-import io.holdfast.chaos.run.Assessment;
-import io.holdfast.chaos.run.Conductor;
-import io.holdfast.chaos.run.FaultDriver;
-import io.holdfast.chaos.run.FaultPlan;
 import io.holdfast.chaos.run.Progress;
 import io.holdfast.chaos.run.Provenance;
-import io.holdfast.chaos.run.RunSettings;
 import io.holdfast.chaos.sim.SimObserver;
 import io.holdfast.chaos.sim.SimOutcome;
 import io.holdfast.chaos.sim.SimRun;
@@ -26,7 +24,6 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -73,7 +70,7 @@ public final class SimulatedConductor {
    * @throws IOException when the folder cannot be written
    */
   public RunRecord run() throws IOException {
-    String startedAt = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+    Instant startedAt = Instant.now();
     Files.createDirectories(settings.folder());
     progress.say("run directory " + settings.folder());
     progress.say("seed " + settings.seed() + "; simulating " + settings.peers() + " peers");
@@ -104,36 +101,42 @@ public final class SimulatedConductor {
               "simulator", violation.atNanos(), violation.check() + ": " + violation.message()));
     }
     progress.say("checking the history");
-    return new Assessment(settings, folder, problems.all())
-        .assess(startedAt, course(outcome, observer));
+    return Assessment.of(course(startedAt, outcome, observer));
   }
 
-  private Conductor.Course course(SimOutcome outcome, SimObserver observer) {
+  private Course course(Instant startedAt, SimOutcome outcome, SimObserver observer) {
     long limit = settings.timeLimit().toMillis();
     List<Fact> facts = Provenance.facts(settings.system().name(), SimRun.class);
     facts.add(new Fact("trace hash", outcome.hashText()));
     facts.add(new Fact("events", Long.toString(outcome.events())));
     facts.add(new Fact("entries committed", Long.toString(outcome.entries())));
     facts.add(new Fact("simulated", outcome.schedule().get(0)));
-    return new Conductor.Course(
+    return new Course(
+        settings,
+        new RunRecord.Setup(settings.options(), List.of(), true, true, false, null),
+        startedAt,
         limit,
         outcome.virtualNanos() / 1_000_000,
         observer.faults().stream().map(SimulatedConductor::made).toList(),
         observer.leaders(),
         outcome.isClean() ? "those that recovered are identical" : "not compared",
         List.of(),
-        facts);
+        facts,
+        List.of(),
+        List.of(),
+        problems.all());
   }
 
-  private static FaultDriver.Made made(SimObserver.Injected fault) {
-    long lasts = fault.stopMillis() - fault.startMillis();
-    return new FaultDriver.Made(
-        new FaultPlan.Planned(fault.name(), fault.startMillis(), lasts, fault.seed(), 0),
+  private static RunRecord.Fault made(SimObserver.Injected fault) {
+    return new RunRecord.Fault(
+        fault.name(),
+        fault.seed(),
         fault.startMillis(),
         fault.stopMillis(),
         fault.description(),
         "simulated; the end is the scheduled one",
         null,
-        null);
+        -1,
+        -1);
   }
 }

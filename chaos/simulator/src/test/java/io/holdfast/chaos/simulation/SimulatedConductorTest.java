@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.holdfast.workload.HoldfastWorkloads;
+import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.run.Progress;
-import io.holdfast.chaos.run.RunSettings;
 import io.holdfast.chaos.sim.SimOutcome;
 import io.holdfast.chaos.sim.SimRun;
 import io.holdfast.chaos.sim.SimulatedWorkloads;
@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,9 @@ class SimulatedConductorTest {
             5,
             parent.resolve(name),
             "./holdfast chaos run --on simulation",
-            List.of());
+            List.of(),
+            new Holdfast().name(),
+            Map.of());
     return new SimulatedConductor(settings, new Silent()).run();
   }
 

@@ -7,15 +7,17 @@ import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.holdfast.workload.HoldfastWorkloads;
 import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.chaos.plan.RunSettings;
+import io.holdfast.chaos.plan.Schedule;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.run.Conductor;
 import io.holdfast.chaos.run.Progress;
-import io.holdfast.chaos.run.RunSettings;
-import io.holdfast.chaos.run.Schedule;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,10 +60,12 @@ class ContainerCampaignIT {
                 + String.join(",", FAULTS)
                 + " --time-limit 90s --shapes spaced --rate 20 --clients 3 --seed "
                 + SEED,
-            List.of());
+            List.of(),
+            holdfast.name(),
+            Map.of());
 
     // The nights have the other shapes, whose many recoveries would make this run much longer.
-    Schedule spaced = new Schedule.Drawn(1, Set.of(Shape.SPACED));
+    Schedule spaced = new Schedule.Drawn(1, Set.of(Shape.SPACED), Optional.empty());
     RunRecord record =
         new Conductor(testbed, settings, spaced, Progress.to(System.out::println)).run();
 

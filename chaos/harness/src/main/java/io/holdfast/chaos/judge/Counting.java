@@ -1,0 +1,209 @@
+package io.holdfast.chaos.judge;
+
+import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.hold.HoldEvidence;
+import io.holdfast.chaos.hold.HoldKind;
+import io.holdfast.chaos.report.Figures;
+import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.report.RunRecord.Exposure;
+import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.chaos.report.ShapeCounts;
+import io.holdfast.chaos.workload.Workload;
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.Outcome;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Decides from a history which faults and workloads count, and whether that allows a verdict. */
+public final class Counting {
+  /** The rule for real peers. */
+  private static final String BY_HOLDS =
+      "A fault counts if one client held a lock from before it, and a rival asked for that lock"
+          + " until the service answered after it. A disk or power fault counts only if the service"
+          + " had written to that disk.";
+
+  /** The rule for a simulation, whose seeds would change with further clients. */
+  private static final String BY_GRANTS =
+      "A simulation adds no holder and no rival, so a fault counts if the workloads were granted"
+          + " locks before and after it.";
+
+  private static final String BY_SUCCESSES =
+      "The workloads use no locks, so a fault counts if operations succeeded before and after it.";
+
+  /** The name of the fact that says why a run on real peers has no contended holds. */
+  public static final String NO_HOLDS = "no contended holds";
+
+  /** Why a {@linkplain HoldEvidence.Fate#CAPPED capped} hold ended during its fault. */
+  static final String CAPPED =
+      "the hold could not span it: the service caps the TTL, and ended such a lease as early"
+          + " without a fault; its driver should report the cap";
+
+  private final History history;
+  private final RunRecord run;
+  private final HoldEvidence holds;
+  private final boolean byHolds;
+  private final long[] grantsMillis;
+
+  /** A run of an earlier version names no rule. It is counted by {@link #earlier}. */
+  private final boolean stored;
+
+  private final EarlierCounting earlier;
+
+  Counting(History history, RunRecord run) {
+    this.history = history;
+    this.run = run;
+    this.holds = new HoldEvidence(history, HoldKind.EXCLUSIVE);
+    this.stored = !run.setup().countingRule();
+    this.byHolds = !stored && !run.simulated() && run.fact(NO_HOLDS).isEmpty();
+    this.grantsMillis = Figures.trafficMillis(history);
+    this.earlier = new EarlierCounting(run, grantsMillis);
+  }
+
+  /** The rule of a run with these facts. */
+  static Fact rule(String on, List<Fact> facts) {
+    String real =
+        facts.stream().anyMatch(it -> it.name().equals(NO_HOLDS)) ? BY_SUCCESSES : BY_HOLDS;
+    return new Fact(RunRecord.COUNTING, on.equals(RunRecord.SIMULATION) ? BY_GRANTS : real);
+  }
+
+  static Check.Result check(Check.StoredRun run) {
+    List<String> lacks = new ArrayList<>();
+    run.record().faults().stream()
+        .filter(it -> it.error() != null)
+        .forEach(it -> lacks.add("the fault " + it.nemesis() + " failed: " + it.error()));
+    lacks.addAll(run.counting().lacks(run.record().faults()));
+    return Check.Result.lacking(lacks);
+  }
+
+  /** The kinds of contended holds that the history has. */
+  List<HoldKind> holdKinds() {
+    return Arrays.stream(HoldKind.values())
+        .filter(kind -> byHolds && new HoldEvidence(history, kind).isPresent())
+        .toList();
+  }
+
+  /** The faults, each with whether it counts and why. */
+  List<Fault> faults() {
+    return stored ? earlier.faults() : run.faults().stream().map(this::judge).toList();
+  }
+
+  private Fault judge(Fault fault) {
+    Exposure exposure = Objects.requireNonNullElse(fault.exposure(), Exposure.NONE);
+    if (exposure.harmlessWhy() != null) {
+      return fault.counted(false, exposure.harmlessWhy());
+    }
+    if (isScenes(fault)) {
+      return fault.counted(true, "its scenes test reads, but it met no contended hold");
+    }
+    if (!byHolds) {
+      // What a simulation sets up at time 0, such as a large state, shapes the whole run.
+      boolean met =
+          grantsMillis.length > 0
+              && (fault.startMillis() == 0 || grantsMillis[0] <= fault.startMillis())
+              && grantsMillis[grantsMillis.length - 1]
+                  >= Math.min(fault.stopMillis(), run.outcome().healMillis());
+      String none = run.simulated() ? "no lock was granted" : "no operation succeeded";
+      return fault.counted(met, met ? null : none + " both before and after it");
+    }
+    return switch (fate(fault)) {
+      case NOT_CONTENDED -> fault.counted(false, "no contended hold was in place when it began");
+      case NOT_ANSWERED -> fault.counted(false, "the service did not answer the rival after it");
+      case LAPSED -> fault.counted(true, lapsed(exposure));
+      case CAPPED -> fault.counted(true, CAPPED);
+      case TAKEN -> fault.counted(true, "the rival got the lock while it was held");
+      case KEPT -> fault.counted(true, "the hold spanned it, and the rival was refused");
+    };
+  }
+
+  /** Such a fault meets no contended hold, so it does not stand in for others of its kind. */
+  public static boolean isScenes(Fault fault) {
+    return ShapeCounts.SCENES.equals(fault.shape());
+  }
+
+  /** Why a hold ended during its fault. */
+  static String lapsed(Exposure exposure) {
+    return "the hold could not span it: "
+        + Objects.requireNonNullElse(
+            exposure.shortLeaseWhy(), "the lease that the driver reported ended first");
+  }
+
+  private HoldEvidence.Fate fate(Fault fault) {
+    String hold = Objects.requireNonNullElse(fault.exposure(), Exposure.NONE).hold();
+    return hold == null
+        ? HoldEvidence.Fate.NOT_CONTENDED
+        : holds.fate(hold, fault.startMillis(), fault.stopMillis());
+  }
+
+  /** The fault types that the run asked for and did not test, with the reason. */
+  List<Fact> untestedFaults(List<Fault> faults) {
+    if (stored) {
+      return earlier.untested(faults);
+    }
+    List<Fact> untested = new ArrayList<>(RunRecord.unsupported(run.settings()));
+    for (String name : run.settings().faults()) {
+      List<Fault> made = ofType(faults, name);
+      List<Fault> worked = made.stream().filter(it -> it.error() == null).toList();
+      if (worked.stream().noneMatch(Fault::counts)) {
+        String why = worked.isEmpty() ? "it failed" : String.valueOf(worked.get(0).note());
+        untested.add(new Fact("fault " + name, made.isEmpty() ? "it was never injected" : why));
+      }
+    }
+    return untested;
+  }
+
+  private static List<Fault> ofType(List<Fault> faults, String name) {
+    return faults.stream().filter(it -> it.nemesis().equals(name) && !isScenes(it)).toList();
+  }
+
+  /** Why the faults and holds allow no verdict; empty if they do. */
+  List<String> lacks(List<Fault> faults) {
+    if (run.supportsNoFault()) {
+      return List.of("this host can make none of the faults");
+    }
+    if (stored) {
+      return earlier.lacks(faults);
+    }
+    if (run.settings().faults().isEmpty()) {
+      return !byHolds || holds.isAnyContended()
+          ? List.of()
+          : List.of("no hold was contended: the service never answered a rival of the holder");
+    }
+    if (faults.stream().noneMatch(it -> it.counts() && !isScenes(it))) {
+      String why = faults.isEmpty() ? "none was injected" : faults.get(0).note();
+      return List.of("no fault counts: " + why);
+    }
+    List<String> lacks = new ArrayList<>();
+    for (String name : byHolds ? run.settings().faults() : List.<String>of()) {
+      List<Fault> harmful = ofType(faults, name).stream().filter(it -> !it.harmless()).toList();
+      if (!harmful.isEmpty() && harmful.stream().noneMatch(Fault::counts)) {
+        lacks.add("the fault " + name + " never counts: " + harmful.get(0).note());
+      }
+    }
+    return lacks;
+  }
+
+  /** Why a workload does not count; empty if it does. */
+  Optional<String> idleWhy(Workload workload) {
+    Optional<String> recorded =
+        run.notTested().stream()
+            .filter(it -> stored && it.name().equals("workload " + workload.name()))
+            .map(Fact::value)
+            .findFirst();
+    if (recorded.isPresent()) {
+      return recorded;
+    }
+    long healNanos = run.outcome().healMillis() * 1_000_000;
+    boolean worked =
+        IntStream.range(0, history.size())
+            .filter(
+                id -> history.outcome(id) == Outcome.OK && history.invokedNanos(id) <= healNanos)
+            .anyMatch(id -> history.keys().get(history.keyId(id)).startsWith(workload.prefix()));
+    return worked || workload.leastTraffic() <= 0
+        ? Optional.empty()
+        : Optional.of("none of its operations succeeded before the faults were healed");
+  }
+}

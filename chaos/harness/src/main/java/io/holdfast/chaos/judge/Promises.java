@@ -1,0 +1,171 @@
+package io.holdfast.chaos.judge;
+
+import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.judge.Trials.Trial;
+import io.holdfast.chaos.report.RunPage;
+import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.report.RunRecord.Cell;
+import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.chaos.report.RunRecord.Finding;
+import io.holdfast.chaos.report.RunRecord.Judged;
+import io.holdfast.chaos.report.RunRecord.Violation;
+import io.holdfast.pages.Html;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Computes the table of promises by faults. A cell is broken if a violation of the promise involves
+ * a time at which such a fault was active, and otherwise held if a {@linkplain Trials trial} across
+ * one of these faults passed.
+ */
+final class Promises {
+  private final RunRecord run;
+  private final Set<Capability> capabilities;
+  private final Trials trials;
+  private final boolean isExcused;
+  private final List<Breach> breaches = new ArrayList<>();
+
+  private record Breach(Set<Promise> promises, Finding finding, String title, String file) {}
+
+  Promises(Check.StoredRun stored, RunRecord run, boolean isExcused) {
+    this.run = run;
+    this.isExcused = isExcused;
+    this.capabilities = stored.subject().capabilities();
+    this.trials = new Trials(stored.history(), run, stored.judge()::passed);
+    for (Judged judged : run.judged()) {
+      if (judged.mustHold() && judged.conclusion().equals("invalid")) {
+        addBreaches(judged);
+      }
+    }
+    for (Finding finding : run.findings()) {
+      breaches.add(
+          new Breach(
+              Set.of(Promise.brokenIn(finding.check())),
+              finding,
+              finding.text().lines().findFirst().orElse(""),
+              "report.html"));
+    }
+    breaches.sort(Comparator.comparingLong(it -> it.finding().atMillis()));
+  }
+
+  private void addBreaches(Judged judged) {
+    String file = Objects.requireNonNullElse(judged.page(), judged.history());
+    for (Violation it : judged.violations()) {
+      Set<Promise> broken = Promise.brokenBy(judged.rule(), it.title(), capabilities);
+      Promise.ofMode(it.key())
+          .filter(mode -> broken.contains(Promise.EXCLUSION))
+          .ifPresent(broken::add);
+      // The checker names one anomaly of a grant, which may be its token.
+      if (trials.wasTaken(it.key())) {
+        Stream.of(Promise.EXCLUSION, Promise.LEASES)
+            .filter(promise -> promise.isMadeBy(capabilities))
+            .forEach(broken::add);
+      }
+      breaches.add(new Breach(broken, it.finding(), it.title() + " on " + it.key(), file));
+    }
+    if (judged.violations().isEmpty()) {
+      Finding untimed =
+          new Finding(
+              judged.workload(),
+              -1,
+              -1,
+              null,
+              judged.workload() + " fails the check " + judged.rule());
+      for (Finding it : judged.findings().isEmpty() ? List.of(untimed) : judged.findings()) {
+        breaches.add(new Breach(Set.of(Promise.brokenIn(judged.workload())), it, it.text(), file));
+      }
+    }
+  }
+
+  /** By promise, then by fault. */
+  List<Cell> cells() {
+    Set<String> faults = new LinkedHashSet<>(List.of(Cell.NO_FAULT));
+    faults.addAll(run.settings().faults());
+    run.faults().forEach(it -> faults.add(it.nemesis()));
+    run.settings().unsupported().forEach(it -> faults.add(it.name()));
+    boolean hasPeriods =
+        run.judged().stream().anyMatch(it -> it.rule().equals(Promise.ONCE_PER_PERIOD));
+    List<Cell> cells = new ArrayList<>();
+    for (Promise promise : Promise.values()) {
+      if (promise.isMadeBy(capabilities)
+          || (promise == Promise.PERIODS && hasPeriods)
+          || breaches.stream().anyMatch(it -> it.promises().contains(promise))) {
+        faults.forEach(
+            fault -> cells.add(broken(promise, fault).orElseGet(() -> tried(promise, fault))));
+      }
+    }
+    return cells;
+  }
+
+  private Optional<Cell> broken(Promise promise, String fault) {
+    return breaches.stream()
+        .filter(it -> it.promises().contains(promise) && faultsOf(it.finding()).contains(fault))
+        .findFirst()
+        .map(it -> cell(promise.title(), fault, it));
+  }
+
+  private Cell cell(String promise, String fault, Breach breach) {
+    if (isExcused) {
+      String why = "the machine was suspended before a violation";
+      return new Cell(promise, fault, Cell.NOT_TESTED, why, null);
+    }
+    String why = breach.title() + when(breach.finding(), fault);
+    String link = RunPage.linkTo(run, breach.finding()).orElse(breach.file());
+    return new Cell(promise, fault, Cell.BROKEN, why, link);
+  }
+
+  private List<String> faultsOf(Finding finding) {
+    List<String> active = run.faultsDuring(finding).stream().map(Fault::nemesis).toList();
+    return active.isEmpty() ? List.of(Cell.NO_FAULT) : active;
+  }
+
+  /** A violation without an active fault may still follow from an earlier one. */
+  private String when(Finding finding, String fault) {
+    if (finding.atMillis() < 0) {
+      return " (its time is unknown)";
+    }
+    String earlier =
+        run.faults().stream()
+            .filter(it -> fault.equals(Cell.NO_FAULT) && it.stopMillis() <= finding.atMillis())
+            .max(Comparator.comparingLong(Fault::stopMillis))
+            .map(
+                it ->
+                    ", %s after the end of %s"
+                        .formatted(
+                            Html.seconds(finding.atMillis() - it.stopMillis()), it.nemesis()))
+            .orElse("");
+    return " (at " + Html.time(finding.atMillis()) + earlier + ")";
+  }
+
+  private Cell tried(Promise promise, String fault) {
+    Trial trial = fault.equals(Cell.NO_FAULT) ? trials.of(promise, null) : across(promise, fault);
+    String result = trial.evidence() == null ? Cell.NOT_TESTED : Cell.HELD;
+    return new Cell(promise.title(), fault, result, trial.why(), trial.evidence());
+  }
+
+  private Trial across(Promise promise, String name) {
+    Trial found =
+        Trial.none(
+            run.notTested().stream()
+                .filter(it -> it.name().equals("fault " + name))
+                .map(Fact::value)
+                .findFirst()
+                .orElse("no such fault counted"));
+    for (Fault fault : run.faults()) {
+      boolean counts = fault.nemesis().equals(name) && fault.error() == null && fault.counts();
+      // Without other traffic, only reads are tried.
+      boolean tries = !Counting.isScenes(fault) || promise == Promise.READS;
+      if (counts && tries && found.evidence() == null) {
+        found = trials.of(promise, fault);
+      }
+    }
+    return found;
+  }
+}

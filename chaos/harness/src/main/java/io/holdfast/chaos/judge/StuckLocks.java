@@ -1,0 +1,231 @@
+package io.holdfast.chaos.judge;
+
+import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.driver.Expiry;
+import io.holdfast.chaos.report.Figures;
+import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.chaos.report.RunRecord.Finding;
+import io.holdfast.chaos.report.RunRecord.Judged;
+import io.holdfast.chaos.workload.Leases;
+import io.holdfast.chaos.workload.Workload;
+import io.holdfast.checker.history.History;
+import io.holdfast.pages.Html;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Finds the locks that were refused long after their last lease ended, while the service granted
+ * others.
+ *
+ * <p>Correct services restart every lease when they restart or change their leader, so under
+ * frequent faults a lock may stay taken for the whole run. A lock is therefore stuck only if it is
+ * past its {@linkplain Leases#deadline deadline}, and has also outlasted {@linkplain CalmTimes calm
+ * times} that were longer than the service needs to free a lock. What they had to spare must add up
+ * to more than an election that nobody observed can explain. {@code OverdueLocks} provides them.
+ *
+ * <p>Within the deadline, a service may be later than it says. So the time that it needs is
+ * measured on the locks of crashed clients, and is the whole deadline in a run without them.
+ */
+final class StuckLocks {
+  /** The name of this check in reports. */
+  static final String NAME = "lease-expiry";
+
+  private static final String RULE = "a lock is freed after its lease";
+
+  /** The workload that lets a client crash after the faults, when nothing restarts its lease. */
+  private static final String CRASHES = "session-expiry";
+
+  private static final long SLACK_MILLIS = 1_000;
+  private static final int FINDINGS_MAX = 12;
+
+  private final History history;
+  private final List<Fault> faults;
+  private final Duration ttl;
+  private final Expiry expiry;
+
+  /** The vacancies of one workload's locks, and the leases that it was granted. */
+  private record Locks(List<Vacancy> vacancies, Leases leases) {}
+
+  /**
+   * @param ttl the ordinary one
+   */
+  StuckLocks(History history, List<Fault> faults, Duration ttl, Expiry expiry) {
+    this.history = history;
+    this.faults = faults;
+    this.ttl = ttl;
+    this.expiry = expiry;
+  }
+
+  /** A simulation has its own invariants. An older run gains a verdict only if it is invalid. */
+  static Check.Result check(Check.StoredRun stored) throws IOException {
+    RunRecord run = stored.record();
+    if (run.simulated() || !stored.subject().capabilities().contains(Capability.LEASES)) {
+      return Check.Result.of(List.of());
+    }
+    Duration ttl = Duration.ofMillis(run.settings().sessionTtlMillis());
+    var locks = new StuckLocks(stored.history(), run.faults(), ttl, stored.subject().expiry());
+    return Check.Result.of(
+        locks.verdict(run, stored.subject().workloadsOf(run)).stream()
+            .filter(it -> run.setup().leaseChecks() || !it.findings().isEmpty())
+            .toList());
+  }
+
+  /** Empty if it covers no workload, or if the run's own findings name all the stuck locks. */
+  Optional<Judged> verdict(RunRecord run, List<Workload> workloads) {
+    List<Span> calm = CalmTimes.of(run, Figures.trafficMillis(history));
+    List<Locks> all =
+        workloads.stream().filter(Workload::recordsEveryHold).map(this::locksOf).toList();
+    OptionalLong lateness =
+        run.settings().workloads().contains(CRASHES)
+            ? all.stream()
+                .flatMap(it -> latenessesMillis(it, calm, run.outcome()))
+                .mapToLong(it -> it)
+                .max()
+            : OptionalLong.empty();
+    List<Finding> stuck =
+        all.stream()
+            .flatMap(it -> findings(it, calm, lateness).stream())
+            .filter(it -> run.findings().stream().noneMatch(known -> isSame(known, it)))
+            .sorted(Comparator.comparingLong(Finding::atMillis))
+            .limit(FINDINGS_MAX)
+            .toList();
+    boolean isNamed = run.findings().stream().anyMatch(it -> it.check().equals(NAME));
+    if (all.isEmpty() || (stuck.isEmpty() && isNamed)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Judged(
+            NAME,
+            RULE,
+            true,
+            stuck.isEmpty() ? "valid" : "invalid",
+            history.size(),
+            "history.jsonl",
+            null,
+            stuck.isEmpty() ? List.of(summary(calm)) : stuck.stream().map(Finding::text).toList(),
+            List.of(),
+            stuck));
+  }
+
+  private static String summary(List<Span> calm) {
+    return "no lock was stuck in %s of calm periods, the longest of which lasted %s"
+        .formatted(
+            Html.seconds(total(calm)),
+            Html.seconds(calm.stream().mapToLong(Span::millis).max().orElse(0)));
+  }
+
+  /** Both kinds of findings date a lock in the same way. */
+  private static boolean isSame(Finding one, Finding other) {
+    return one.check().equals(other.check())
+        && one.fromMillis() == other.fromMillis()
+        && one.atMillis() == other.atMillis();
+  }
+
+  /** Dates the news that a lock could not be acquired at the end; empty if it never had a lease. */
+  Optional<Finding> dated(String lock, String text) {
+    int keyId = history.keys().indexOf(lock);
+    if (keyId < 0) {
+      return Optional.empty();
+    }
+    Leases leases = new Leases(ttl, expiry);
+    List<Vacancy> vacancies = Vacancy.all(history, keyId, leases);
+    Span lease = vacancies.get(vacancies.size() - 1).lease(ttl.toMillis());
+    return lease.toMillis() == 0 ? Optional.empty() : Optional.of(finding(lease, leases, text));
+  }
+
+  private Locks locksOf(Workload workload) {
+    Leases leases = new Leases(ttl, expiry);
+    return new Locks(
+        IntStream.range(0, history.keys().size())
+            .filter(keyId -> history.keys().get(keyId).startsWith(workload.prefix()))
+            .mapToObj(keyId -> Vacancy.all(history, keyId, leases))
+            .flatMap(List::stream)
+            .toList(),
+        leases);
+  }
+
+  private List<Finding> findings(Locks locks, List<Span> calm, OptionalLong latenessMillis) {
+    Leases leases = locks.leases();
+    long granted = leases.granted(ttl).toMillis();
+    long freed = leases.freedAfter(ttl).toMillis();
+    long deadline = leases.deadline().toMillis();
+    long needed =
+        latenessMillis.isPresent()
+            ? Math.max(freed, granted + latenessMillis.getAsLong()) + SLACK_MILLIS
+            : deadline;
+    List<Finding> findings = new ArrayList<>();
+    for (Vacancy vacancy : locks.vacancies()) {
+      List<Span> late =
+          calm.stream().flatMap(it -> vacancy.blockedIn(it, needed).stream()).toList();
+      if (total(late) > freed + CalmTimes.GAP_MILLIS_MAX + SLACK_MILLIS) {
+        Span lease = vacancy.lease(ttl.toMillis());
+        long refused = late.get(late.size() - 1).toMillis();
+        // The deadline counts from the beginning of a lease.
+        if (refused - lease.toMillis() > deadline - granted) {
+          findings.add(finding(lease, leases, sentence(vacancy.lock(), lease, refused)));
+        }
+      }
+    }
+    return findings;
+  }
+
+  /** For each lease that expired undisturbed, by how much its lock outlasted it. */
+  private static Stream<Long> latenessesMillis(
+      Locks locks, List<Span> calm, RunRecord.Outcome outcome) {
+    // Few locks are granted at the end of a run, so that time is not known as calm.
+    Span healed = new Span(outcome.healMillis(), outcome.endMillis());
+    List<Long> latenesses = new ArrayList<>();
+    for (Vacancy vacancy : locks.vacancies()) {
+      Vacancy.Hold last = vacancy.last();
+      for (Span time : healed.contains(last.acquire().toMillis()) ? List.of(healed) : calm) {
+        if (!last.released() && time.contains(vacancy.next().toMillis())) {
+          long millis = total(vacancy.blockedIn(time, 0));
+          if (millis > 0 && millis <= locks.leases().deadline().toMillis()) {
+            latenesses.add(millis - (last.endMillis() - last.renewedMillis()));
+          }
+        }
+      }
+    }
+    return latenesses.stream();
+  }
+
+  private static long total(List<Span> spans) {
+    return spans.stream().mapToLong(Span::millis).sum();
+  }
+
+  private static String sentence(String lock, Span lease, long refusedMillis) {
+    return ("the last lease of lock %s ended at %s, but the lock was still refused %s later, while no"
+            + " fault was active and the service granted other locks")
+        .formatted(
+            lock, Html.time(lease.toMillis()), Html.seconds(refusedMillis - lease.toMillis()));
+  }
+
+  /**
+   * A finding at the end of the lease. It reaches to the faults that the lease met, or else to the
+   * first that began before the service had to free the lock, and to no later one.
+   */
+  private Finding finding(Span lease, Leases leases, String text) {
+    long end = lease.toMillis();
+    List<Fault> met =
+        faults.stream()
+            .filter(it -> it.startMillis() <= end && it.stopMillis() >= lease.fromMillis())
+            .toList();
+    long due = end + leases.freedAfter(ttl).minus(leases.granted(ttl)).toMillis() + SLACK_MILLIS;
+    long from = met.stream().mapToLong(Fault::stopMillis).reduce(end, Math::min);
+    long at =
+        faults.stream()
+            .mapToLong(Fault::startMillis)
+            .filter(start -> met.isEmpty() && start > end && start <= due)
+            .min()
+            .orElse(end);
+    return new Finding(NAME, from, at, null, text);
+  }
+}

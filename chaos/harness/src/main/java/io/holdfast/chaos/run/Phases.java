@@ -1,0 +1,332 @@
+package io.holdfast.chaos.run;
+
+import io.holdfast.chaos.clients.ClientProcesses;
+import io.holdfast.chaos.cluster.ClusterUnderTest;
+import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
+import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.history.Recorder;
+import io.holdfast.chaos.hold.FaultHolds;
+import io.holdfast.chaos.hold.HoldKind;
+import io.holdfast.chaos.judge.Counting;
+import io.holdfast.chaos.judge.Course;
+import io.holdfast.chaos.judge.Suspensions;
+import io.holdfast.chaos.nemesis.Nemesis;
+import io.holdfast.chaos.nemesis.Scope;
+import io.holdfast.chaos.nemesis.Shape;
+import io.holdfast.chaos.plan.Draft;
+import io.holdfast.chaos.plan.FaultPlan;
+import io.holdfast.chaos.plan.FaultPlan.Planned;
+import io.holdfast.chaos.plan.RunSettings;
+import io.holdfast.chaos.plan.Schedule;
+import io.holdfast.chaos.plan.ShapedPlan;
+import io.holdfast.chaos.report.Captions;
+import io.holdfast.chaos.report.RunFolder;
+import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.report.ShapeCounts;
+import io.holdfast.chaos.system.SystemUnderTest.FailoverPromise;
+import io.holdfast.chaos.workload.Problems;
+import io.holdfast.chaos.workload.Problems.Problem;
+import io.holdfast.chaos.workload.Workload;
+import io.holdfast.chaos.workload.WorkloadContext;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The phases of a run on a cluster that has started. For one thread. */
+final class Phases {
+  private static final long WARM_UP_MILLIS_MAX = 60_000;
+  private static final long RECOVERY_MILLIS_MIN = 120_000;
+  private static final long SETTLE_MILLIS = 3_000;
+
+  private final RunSettings settings;
+  private final Schedule schedule;
+  private final ClusterUnderTest cluster;
+  private final RunClock clock;
+  private final RealEnvironment environment;
+  private final Recorder recorder;
+  private final RunFolder folder;
+  private final Problems problems;
+  private final FaultHolds holds;
+  private final RunningWorkloads workloads;
+  private final Recovery recovery;
+  private final FaultDriver driver;
+  private final SceneDirector scenes;
+  private final List<Nemesis> usable = new ArrayList<>();
+  private final List<Fact> unsupported = new ArrayList<>();
+  private final List<Fact> facts = new ArrayList<>();
+  private @Nullable HealthyClients healthy;
+  private long healMillis = Long.MAX_VALUE;
+  private String digest = "not compared";
+
+  Phases(
+      RunSettings settings,
+      Schedule schedule,
+      ClusterUnderTest cluster,
+      RunClock clock,
+      Problems problems) {
+    this.settings = settings;
+    this.schedule = schedule;
+    this.cluster = cluster;
+    this.clock = clock;
+    this.problems = problems;
+    environment = clock.environment();
+    recorder = clock.recorder();
+    folder = new RunFolder(settings.folder());
+    String prefix = HoldKind.EXCLUSIVE.prefix();
+    var context = new WorkloadContext(environment, recorder, settings.load(), prefix, problems);
+    List<String> names = settings.workloads().stream().map(Workload::name).toList();
+    holds = new FaultHolds(context, HoldKind.of(names), environment);
+    workloads = new RunningWorkloads(settings, clock, problems);
+    Progress progress = clock.progress();
+    GrantProbe probe = new GrantProbe(environment, recorder, settings.load());
+    ServerExits exits = new ServerExits(settings.system()::mayExit, clock::nowMillis, progress);
+    // A service may let the old leases end before it grants new ones.
+    LongSupplier limit = () -> Math.max(RECOVERY_MILLIS_MIN, workloads.leaseDeadline().toMillis());
+    recovery = new Recovery(cluster, probe, exits, clock::nowMillis, limit, progress);
+    long wait = FaultDriver.RECOVERY_MILLIS_MAX;
+    driver =
+        new FaultDriver(cluster, recorder, holds, recovery, environment::nowNanos, progress, wait);
+    scenes = new SceneDirector(settings, driver.stage(), clock, problems);
+  }
+
+  void run(List<Nemesis> nemeses, Sampler sampler) throws IOException, InterruptedException {
+    startClients();
+    RecoveryWatch watch = new RecoveryWatch(recovery, it -> stop(it.how(), it.violation()));
+    DigestWatch digests = new DigestWatch(cluster, this::calm, this::conflict);
+    try (watch;
+        digests) {
+      warmUp();
+      Draft draft = plan(nemeses);
+      startObservers(draft.plan(), sampler);
+      injectFaults(draft);
+      heal();
+      drain();
+      playScenes(draft.plan());
+      clock.endIfStopped();
+    } catch (RunClock.Stopped stopped) {
+      return; // The course says why.
+    }
+    compareReplicas(digests);
+  }
+
+  private void startClients() throws InterruptedException {
+    if (settings.driver() instanceof ClientProcesses clients) {
+      var unused = clients.breach().thenAccept(how -> stop(how, Optional.empty()));
+    }
+    recovery.exits().follow(cluster, recovery::demand);
+    workloads.start(driver::watch);
+  }
+
+  private void warmUp() throws InterruptedException {
+    recorder.mark("harness", "phase", "warm-up");
+    clock.waitFor(
+        () -> recorder.lastTrafficMillis() >= 0 || clock.nowMillis() >= WARM_UP_MILLIS_MAX);
+    String what = recorder.lastTrafficMillis() < 0 ? "no grant yet" : "first grant";
+    clock.say(what + "; the time limit starts");
+    recorder.mark("harness", "phase", "faults");
+  }
+
+  /** Follows the warm-up, because some peers talk to each other only when they have clients. */
+  private Draft plan(List<Nemesis> nemeses) throws IOException {
+    for (Nemesis nemesis : nemeses) {
+      Optional<String> why = nemesis.unsupportedWhy(cluster);
+      if (why.isPresent()) {
+        unsupported.add(new Fact(nemesis.name(), why.get()));
+        clock.progress().say("unsupported on this machine: " + nemesis.name() + ": " + why.get());
+      } else {
+        usable.add(nemesis);
+      }
+    }
+    Draft draft = Draft.of(schedule, usable, settings, clock.progress()::say);
+    RunFolder.writeJson(folder.schedule(), draft.plan());
+    return draft;
+  }
+
+  /** Starts the harness's own clients: contended holds, scenes and healthy clients. */
+  private void startObservers(FaultPlan plan, Sampler sampler) {
+    if (!hasLocks()) {
+      holds.omit();
+      facts.add(new Fact(Counting.NO_HOLDS, "the workloads ask for no lock"));
+    } else if (plan.withTraffic().faults().isEmpty()) {
+      holds.startWithoutFaults();
+    } else {
+      holds.start(Duration.ofMillis(plan.withTraffic().longestMillis()));
+    }
+    driver.accompany(() -> scenes.open(sampler.changes()));
+    if (!plan.faults().isEmpty()) {
+      scenes.rehearse();
+    }
+    if (usable.stream().anyMatch(it -> it.scope() != Scope.CLIENTS)) {
+      if (hasLocks()) {
+        healthy = new HealthyClients(environment, settings.load(), failoverPromise());
+        environment.after(0, healthy::start);
+      }
+      recovery.demandGrants();
+    }
+  }
+
+  private void injectFaults(Draft draft) throws IOException, InterruptedException {
+    FaultPlan plan = draft.plan().withTraffic();
+    long limit = settings.timeLimit().toMillis();
+    long quiet = draft.plan().scenes().stream().mapToLong(Planned::lastsMillis).sum();
+    long began = clock.nowMillis();
+    try (driver) {
+      driver.limit(draft, began + limit - quiet);
+      driver.start(plan, usable, schedule instanceof Schedule.Drawn);
+      while (!driver.isDone()) {
+        clock.waitUntil(clock.nowMillis() + RunClock.TICK_MILLIS);
+      }
+    }
+    List<Planned> kept = new ArrayList<>(draft.plan().faults());
+    if (kept.removeAll(driver.omitted())) {
+      String omitted = Captions.count(driver.omitted().size(), "planned fault");
+      clock.progress().say("the time limit leaves out " + omitted);
+      RunFolder.writeJson(folder.schedule(), new FaultPlan(kept));
+    }
+    driver.stage().gate().awaitSettled(clock.stop()::isDone);
+    clock.endIfStopped();
+    // However slow the last fault and its recovery, the workloads get their time after it.
+    long from = plan.faults().isEmpty() ? began : clock.nowMillis();
+    clock.waitUntil(from + limit - ShapedPlan.plannedFor(quiet) - plan.endMillis());
+  }
+
+  /** Ends with the recovery, which starts and resumes peers, or with its deadline. */
+  private void heal() throws InterruptedException {
+    recorder.mark("harness", "phase", "heal");
+    // If a peer stays cut off, the run is at fault. It is judged all the same.
+    recovery.healLinks().ifPresent(this::problem);
+    healMillis = clock.nowMillis();
+    recovery.demand();
+    clock.waitFor(recovery::isRecovered);
+    long millis = clock.nowMillis() - healMillis;
+    clock.say("all faults ended; all peers were ready after " + millis + " ms");
+    clock.waitUntil(clock.nowMillis() + SETTLE_MILLIS);
+  }
+
+  private void drain() throws IOException, InterruptedException {
+    HealthyClients clients = healthy;
+    if (clients != null) {
+      environment.inside(() -> clients.finish(driver.stage().peerFaults())).write(folder);
+      boolean unused = clock.await(clients::close, RunningWorkloads.DRAIN_MILLIS_MAX);
+    }
+    boolean unused = clock.await(holds::finish, RunningWorkloads.FINISH_MILLIS_MAX);
+    workloads.finish();
+  }
+
+  private void playScenes(FaultPlan plan) throws InterruptedException {
+    int before = driver.made().size();
+    scenes.finish(plan.scenes(), usable);
+    cluster.lookForExits();
+    clock.waitFor(driver.made().size() == before ? recovery::isReady : recovery::isRecovered);
+  }
+
+  private void compareReplicas(DigestWatch digests) throws InterruptedException {
+    int faults = (int) driver.made().stream().filter(it -> !Counting.isScenes(it)).count();
+    digest = digests.compareAtEnd(this::problem) + digests.clause(faults);
+    clock.progress().say(digest);
+  }
+
+  /** Collects the results after {@link #run}, also if that stopped early. */
+  Course course(Instant startedAt, List<Fact> provenance, Sampler sampler)
+      throws IOException, InterruptedException {
+    cluster.lookForExits();
+    List<RunRecord.Finding> findings = new ArrayList<>(recovery.exits().violations());
+    Set<Shape> selected = schedule instanceof Schedule.Drawn drawn ? drawn.shapes() : Set.of();
+    List<String> shapes = selected.stream().sorted().map(Shape::title).toList();
+    facts.addAll(0, provenance);
+    if (!shapes.isEmpty()) {
+      facts.add(new Fact(ShapeCounts.SELECTED, String.join(", ", shapes)));
+    }
+    facts.add(recovery.exits().fact());
+    recovery.restarts().ifPresent(facts::add);
+    RunClock.Stop stop = clock.stop().getNow(null);
+    if (stop != null) {
+      stop.violation().ifPresent(findings::add);
+      facts.add(new Fact(RunRecord.STOPPED, stop.how()));
+      clock.say("stopped: " + stop.how());
+    }
+    long end = clock.nowMillis();
+    saveMetrics();
+    facts.addAll(cluster.facts());
+    driver.overlap().ifPresent(facts::add);
+    boolean hasFaults = !driver.made().isEmpty();
+    if (hasFaults) {
+      facts.add(scenes.fact());
+    }
+    String noScenesWhy = hasFaults ? scenes.noneWhy().orElse(null) : null;
+    return new Course(
+        settings,
+        new RunRecord.Setup(settings.options(), shapes, true, true, hasFaults, noScenesWhy),
+        startedAt,
+        Math.min(healMillis, end),
+        end,
+        driver.made(),
+        sampler.changes(),
+        digest,
+        unsupported,
+        facts,
+        recorder.failures().stream()
+            .map(it -> new RunRecord.Failures(it.error(), it.count(), it.message()))
+            .toList(),
+        findings,
+        stop == null ? problems.all() : stop.earlier());
+  }
+
+  /** A user's cluster may have a state so large that each digest would stall it. */
+  private OptionalLong calm() {
+    boolean mayCompare = settings.ownsCluster() && recovery.isReady();
+    return mayCompare ? driver.stage().active().calm() : OptionalLong.empty();
+  }
+
+  /** A system's own workloads may test something else, and its driver be a placeholder. */
+  private boolean hasLocks() {
+    return recorder.usesLocks()
+        || settings.driver().capabilities().stream().anyMatch(it -> it != Capability.CLIENT_FAULTS);
+  }
+
+  /** The promise also rests on the client, which may be another than the system's own. */
+  private Optional<FailoverPromise> failoverPromise() {
+    Optional<FailoverPromise> promise = settings.system().failoverPromise(cluster);
+    if (settings.driver() instanceof ClientProcesses clients && !clients.failsOver()) {
+      Optional<String> why = Optional.of("the driver does not declare version 3 of its protocol");
+      return promise.map(
+          it -> new FailoverPromise(it.leastTtl(), it.requestTimeout(), it.faults(), why));
+    }
+    return promise;
+  }
+
+  private void saveMetrics() throws IOException {
+    for (int peer : cluster.peers()) {
+      Optional<String> page =
+          cluster.condition(peer) == Condition.RUNNING ? cluster.metrics(peer) : Optional.empty();
+      if (page.isPresent()) {
+        Path target = Files.createDirectories(folder.peers().resolve("peer-" + peer));
+        Files.writeString(target.resolve("metrics.txt"), page.get(), StandardCharsets.UTF_8);
+      }
+    }
+  }
+
+  private void stop(String how, Optional<RunRecord.Finding> violation) {
+    clock.stop().complete(new RunClock.Stop(how, problems.all(), violation));
+  }
+
+  private void problem(String sentence) {
+    problems.add(new Problem("harness", environment.nowNanos(), sentence));
+  }
+
+  private void conflict(String sentence) {
+    recorder.mark("harness", Suspensions.CONFLICT_MARK, sentence);
+    problem(sentence);
+  }
+}
