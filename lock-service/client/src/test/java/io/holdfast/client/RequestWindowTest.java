@@ -69,6 +69,22 @@ class RequestWindowTest {
     assertThat(script.line().all(Request.Acquire.class)).hasSize(REMEMBERED - 1);
   }
 
+  @Test
+  void aClosingSessionRetriesAnEvictedReleaseUnderANewId() {
+    assertThat(lease.releaseAsync(Duration.ofMinutes(1))).isNotDone();
+    assertThat(client.closeAsync()).isNotDone();
+    Request evicted = script.line().last(Request.Release.class).request();
+
+    script.line().answer(Request.Release.class, Reply.Failed.of(ErrorCode.REQUEST_TOO_OLD, "old"));
+
+    Request.Release retry = (Request.Release) script.line().last(Request.Release.class).request();
+    assertThat(retry.requestId()).isNotEqualTo(evicted.requestId());
+    assertThat(retry.keepMillis()).isEqualTo(60_000);
+    assertThat(script.line().all(Request.CloseSession.class)).isEmpty();
+    script.line().answer(Request.Release.class, new Reply.Released("held"));
+    assertThat(script.line().all(Request.CloseSession.class)).hasSize(1);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void acquiresThatWaitOrAreRefusedHoldBackNoRelease(boolean wait) {

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,12 +51,8 @@ final class Reconciler {
     return releases.containsKey(hold);
   }
 
-  /** The requests of the pending releases that keep their locks taken, or report an outcome. */
-  List<Supplier<Request>> lastingReleases() {
-    return releases.values().stream()
-        .filter(Release::outlastsSession)
-        .map(Release::repetition)
-        .toList();
+  void leaveTo(SessionClosing closing) {
+    releases.values().forEach(it -> it.leaveTo(closing));
   }
 
   void release(Release release) {

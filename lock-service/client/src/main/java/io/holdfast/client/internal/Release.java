@@ -7,7 +7,6 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.RunOutcome;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,16 +133,13 @@ final class Release implements Completion<Reply> {
             .withPeriodFor(session.level());
   }
 
-  /** Whether the end of the session would have another effect than this release. */
-  boolean outlastsSession() {
-    return keepMillis > 0 || outcome != null;
-  }
-
-  /** The latest attempt once more, under the same request id. */
-  Supplier<Request> repetition() {
-    RequestSequence.Template latest = template();
-    RequestId id = RequestId.of(sequence);
-    return () -> latest.make(id, 0);
+  /**
+   * The session is closing. That replaces a release, unless it keeps its lock or has an outcome.
+   */
+  void leaveTo(SessionClosing closing) {
+    if (keepMillis > 0 || outcome != null) {
+      closing.release(RequestId.of(sequence), template());
+    }
   }
 
   @Override

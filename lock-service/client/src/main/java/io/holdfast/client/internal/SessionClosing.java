@@ -1,5 +1,6 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
@@ -37,13 +38,13 @@ final class SessionClosing {
   }
 
   /** Adds a release. */
-  void release(Supplier<Request> release) {
-    firstSteps.add(() -> send(release, reply -> {}));
+  void release(RequestId id, RequestSequence.Template release) {
+    firstSteps.add(() -> sendRelease(id, release));
   }
 
   /** Adds a hold whose work will not begin. */
   void giveBack(Grant hold, String owner) {
-    release(givingBack(hold, owner));
+    release(session.sequence().take(), givingBack(hold, owner));
   }
 
   /**
@@ -69,17 +70,28 @@ final class SessionClosing {
         () -> new Request.CancelWait(session.id(), id),
         reply -> {
           for (Grant hold : ((Reply.WaitCancelled) reply).grants()) {
-            send(givingBack(hold, owner), released -> {});
+            sendRelease(session.sequence().take(), givingBack(hold, owner));
           }
         });
   }
 
-  private Supplier<Request> givingBack(Grant hold, String owner) {
-    RequestId id = session.sequence().take();
-    Request release =
+  private RequestSequence.Template givingBack(Grant hold, String owner) {
+    return (id, below) ->
         new Request.Release(
-            session.id(), id, 0, hold.lock(), owner, hold.token(), 0, RunOutcome.GIVEN_BACK);
-    return () -> release;
+            session.id(), id, below, hold.lock(), owner, hold.token(), 0, RunOutcome.GIVEN_BACK);
+  }
+
+  /** These releases have no window, so one may evict another. Its token makes a new id safe. */
+  private void sendRelease(RequestId id, RequestSequence.Template release) {
+    Consumer<CallFailure> retryIfEvicted =
+        failure -> {
+          if (failure.detail().error() == ErrorCode.REQUEST_TOO_OLD) {
+            sendRelease(session.sequence().take(), release);
+          } else {
+            failed(failure);
+          }
+        };
+    send(() -> release.make(id, 0), Completion.of(reply -> {}, retryIfEvicted));
   }
 
   private void send(Supplier<Request> request, Consumer<Reply> onReply) {

@@ -459,7 +459,7 @@ public final class SessionCore {
     }
     SessionClosing closing =
         new SessionClosing(this, link, settings.requestTimeoutNanos(), completion);
-    holds.lastingReleases().forEach(closing::release);
+    holds.leaveTo(closing);
     leases.all().forEach(lease -> lease.leaveTo(closing));
     waits.leaveTo(closing);
     end(Loss.CLOSED, closed);
