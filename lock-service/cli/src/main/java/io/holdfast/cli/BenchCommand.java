@@ -5,6 +5,7 @@ import io.holdfast.cli.bench.BenchReport;
 import io.holdfast.cli.bench.ClusterCosts;
 import io.holdfast.cli.bench.Load;
 import io.holdfast.cli.text.InUnits;
+import io.holdfast.client.ClientListener;
 import io.holdfast.locks.Limit;
 import io.holdfast.server.storage.DurableFile;
 import java.io.ByteArrayOutputStream;
@@ -19,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -142,11 +144,28 @@ final class BenchCommand implements Callable<Integer> {
           clients, plan.connections(), plan.locks(), seconds, warmUp.toMillis());
     }
     Costs costs = new Costs(ClusterCosts.of(connection.admin()), quiet ? null : err);
-    Load load = new Load(plan, () -> connection.client(ttl).ownerName("holdfast bench").build());
+    ClientListener listener = warningOfOverload(err);
+    Load load =
+        new Load(
+            plan,
+            () -> connection.client(ttl).ownerName("holdfast bench").listener(listener).build());
     Signals.on("INT", load::finish); // What was measured until then is still worth printing.
     Load.Outcome outcome = load.run(costs);
     write(new BenchReport(plan, outcome, costs.perPair(outcome.pairs())));
     return outcome.errors() + outcome.violations() == 0 ? ExitCodes.OK : ExitCodes.REFUSED;
+  }
+
+  /** Acquires wait at an overloaded peer, so no error would name the cause. */
+  private static ClientListener warningOfOverload(PrintWriter err) {
+    AtomicBoolean hasWarned = new AtomicBoolean();
+    return new ClientListener() {
+      @Override
+      public void standbyRetries(String lock, String why) {
+        if (!hasWarned.getAndSet(true)) {
+          err.println("holdfast: warning: " + why);
+        }
+      }
+    };
   }
 
   private Load.Plan plan() {
