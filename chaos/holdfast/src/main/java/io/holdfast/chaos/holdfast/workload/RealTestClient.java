@@ -72,6 +72,11 @@ final class RealTestClient implements TestClient {
       return connection;
     }
 
+    @Override
+    public boolean usesTls() {
+      return actual.usesTls();
+    }
+
     private void closeAll() {
       connections.forEach(Connection::close);
       connections.clear();
