@@ -70,6 +70,11 @@ abstract class Episode {
 
   void beforeHealing() {}
 
+  /** Whether it is one of many tries. The exit of its server then excuses any failure. */
+  boolean isRepeated() {
+    return false;
+  }
+
   abstract void afterHealing(@Nullable String harmlessWhy);
 
   /** Heals the fault even if it fails, or the run is stopped early. */
@@ -82,7 +87,7 @@ abstract class Episode {
       injection = nemesis.inject(cluster, reservation);
       whileInPlace(injection, reservation.targets());
     } catch (NemesisException | IOException e) {
-      failUnlessServerEnded(String.valueOf(e.getMessage()), reservation);
+      error = unlessServerEnded(String.valueOf(e.getMessage()), reservation);
     } catch (RunClock.Stopped stopped) {
       throw stopped;
     } catch (RuntimeException e) {
@@ -90,6 +95,9 @@ abstract class Episode {
     } finally {
       beforeHealing();
       heal(injection, window);
+      if (error != null && isRepeated()) {
+        error = unlessServerEnded(error, reservation);
+      }
       if (error != null) {
         haltUnlessRecovered(reservation.targets());
       }
@@ -99,16 +107,16 @@ abstract class Episode {
   }
 
   /** A fault cannot hit a server that has exited. The exit is judged, and not the fault. */
-  private void failUnlessServerEnded(String why, Reservations.Reservation reservation)
+  private @Nullable String unlessServerEnded(String why, Reservations.Reservation reservation)
       throws InterruptedException {
     cluster.lookForExits();
     long since = startMillis < 0 ? nowMillis() : startMillis;
-    if (nemesis.mayEndServers()
-        || !stage.recovery().exits().isAnySince(since, reservation::mayHit)) {
-      error = why;
-    } else {
+    if ((isRepeated() || !nemesis.mayEndServers())
+        && stage.recovery().exits().isAnySince(since, reservation::mayHit)) {
       voidWhy = "a server had ended by itself: " + why;
+      return null;
     }
+    return why;
   }
 
   private void heal(Nemesis.@Nullable Injection injection, ServerExits.Window window)

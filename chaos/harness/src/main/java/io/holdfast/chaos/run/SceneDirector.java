@@ -224,9 +224,15 @@ final class SceneDirector {
     }
 
     @Override
+    boolean isRepeated() {
+      return true;
+    }
+
+    @Override
     void afterHealing(@Nullable String harmlessWhy) {
       clock.recorder().mark("nemesis", nemesis.name() + "-stop", null);
-      playedQuietly += isSeen && error == null && scene.played().getNow(false) ? 1 : 0;
+      playedQuietly +=
+          isSeen && error == null && voidWhy == null && scene.played().getNow(false) ? 1 : 0;
       isHalted = hasLostPeer;
     }
   }
