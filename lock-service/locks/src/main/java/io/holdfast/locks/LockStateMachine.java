@@ -459,6 +459,13 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     return state.byNonce.get(key) != null || state.ended.get(key) != null;
   }
 
+  /** The result of an opening whose session has ended, as long as that is remembered. */
+  public Optional<CommandResult> endOf(Command.OpenSession opening) {
+    return Optional.ofNullable(
+            state.ended.get(new SessionRecord.NonceKey(opening.principal(), opening.nonce())))
+        .map(ended -> new CommandResult.SessionExpired(ended.id(), ended.reason()));
+  }
+
   /** The live session that was opened with this nonce. */
   public Optional<Long> sessionOpenedBy(String principal, String nonce) {
     SessionRecord live = state.byNonce.get(new SessionRecord.NonceKey(principal, nonce));

@@ -312,7 +312,7 @@ final class LeaderRequests {
   private void acquireWithNewSession(Call call) {
     proposeDeferred();
     Command opening = Commands.openingFor(call, context.machine().limits());
-    shares.admit(call, opening, () -> open(call, opening));
+    admit(call, opening, () -> open(call, opening));
   }
 
   private void open(Call call, Command opening) {
@@ -363,7 +363,23 @@ final class LeaderRequests {
       finish(call, replies.of(call.request(), session, done.get()));
       return;
     }
-    shares.admit(call, meant, () -> proposeAdmitted(call, session, meant));
+    admit(call, meant, () -> proposeAdmitted(call, session, meant));
+  }
+
+  /**
+   * The opening of a session that has ended stays out of the log. There it might be forgotten by
+   * then, and open a session that no share has admitted.
+   */
+  private void admit(Call call, Command command, Runnable then) {
+    Optional<CommandResult> end =
+        command instanceof Command.OpenSession opening
+            ? context.machine().endOf(opening)
+            : Optional.empty();
+    if (end.isPresent()) {
+      finish(call, replies.of(call.request(), 0, end.get()));
+    } else {
+      shares.admit(call, command, then);
+    }
   }
 
   private void proposeAdmitted(Call call, long session, Command meant) {

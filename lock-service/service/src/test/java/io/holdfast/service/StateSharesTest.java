@@ -71,6 +71,17 @@ class StateSharesTest {
   }
 
   @Test
+  void aLateOpeningOfAnEndedSessionStaysOutOfTheLog() {
+    assertThat(ask(new Request.CloseSession(session))).isInstanceOf(Reply.SessionClosed.class);
+    long proposals = leader.core().lastEntry().index();
+
+    Reply late = ask(new Request.OpenSession("a", 60_000, "test"));
+
+    assertThat(((Reply.Failed) late).error()).isEqualTo(ErrorCode.SESSION_EXPIRED);
+    assertThat(leader.core().lastEntry().index()).isEqualTo(proposals);
+  }
+
+  @Test
   void aRequestForSeveralLocksCountsEachThatIsNew() {
     assertRefused(all(1, 0, "a", "b", "c", "d"), "alice");
     assertThat(all(2, 0, "a", "b")).isInstanceOf(Reply.GrantedAll.class);
