@@ -36,6 +36,11 @@ public final class JobOperator {
       world.coverage().mark("jobs: operator finds no leader");
       return;
     }
+    // A follower with a faster disk applies first. The checks must know the state that decides.
+    if (leader.core().appliedIndex() < cluster.ledger().appliedIndex()) {
+      world.afterMillis(1, () -> act(random));
+      return;
+    }
     String lock = fleet.jobs().get(random.nextInt(fleet.jobs().size())).lock();
     RequestId id = RequestId.of("operator-" + ++requests);
     Request request =
