@@ -147,7 +147,7 @@ jobs:
             **/target/*-reports
             chaos/cli/target/defects-*
             chaos/holdfast/target/failover
-            target/links/*/*.log
+            target/links/**/*.log
   macos:
     name: the README's commands on macOS
     runs-on: macos-15

@@ -125,7 +125,7 @@ class PartsTest {
         .allMatch(
             file ->
                 file.matches(
-                    "lock-service/clients/(go/|python/tests/(frameworks/)?test_)[^/]*\\.(go|py)"),
+                    "lock-service/clients/(go/|python/tests/(frameworks/|limits/)?test_)[^/]*\\.(go|py)"),
             "run by .ci/clients");
   }
 
