@@ -53,7 +53,7 @@ public final class HttpApi {
 
   private static final String CHECK_PORT =
       "; check that this is a Holdfast client port, not a peer port, and that the TLS settings"
-          + " match";
+          + " match; a proxy may have no live peer";
 
   private final List<URI> endpoints;
   private final Duration timeout;

@@ -321,7 +321,7 @@ public final class ConfigKeys {
           "limit.watches-per-connection",
           integer(1, 10_000),
           64,
-          "Maximum number of watches on one connection.");
+          "Maximum number of watches on one connection. Values above 256 count as 256.");
   public static final ConfigKey<Integer> LIMIT_UNREAD_BYTES =
       defaulted(
           "limit.unread-bytes",

@@ -270,7 +270,7 @@ final class PeerLink {
     if (e instanceof SocketTimeoutException) {
       return "connect timed out after "
           + timing.connectMillis()
-          + " ms; the host is down or cut off, or too distant for raft.election-timeout-min-millis";
+          + " ms; the host is down, firewalled, or too distant for raft.election-timeout-min-millis";
     }
     return e.getClass().getSimpleName() + (e.getMessage() == null ? "" : ": " + e.getMessage());
   }

@@ -14,7 +14,7 @@ const COLUMNS = [
   { title: "Role" },
   { title: "State" },
   { title: "Lag (entries)", kind: "number" },
-  { title: "Round trip", kind: "number" },
+  { title: "Round trip from here", kind: "number" },
   { title: "Client address" },
   { title: "Build" },
   { title: "Supported level", kind: "number" },
@@ -90,7 +90,7 @@ export function troubles(seen) {
       text: `The cluster is available. ${spare > 0 ? `It can tolerate the loss of ${some(spare, "more peer")}.` : "One more failure will make it unavailable."} Restart the peer, with an empty data directory if its disk is lost. If its machine is gone, remove it and add a new peer.`,
     });
   }
-  for (const row of peers.filter((each) => each.linkFailure !== undefined && !each.down)) {
+  for (const row of peers.filter((each) => each.linkFailure !== undefined)) {
     found.push({ kind: "warn", title: `${cluster.peer} cannot reach ${row.peer}.`, text: row.linkFailure });
   }
   for (const row of peers.filter((each) => hasLag(each) && each.lag > BEHIND_ENTRIES)) {

@@ -197,7 +197,10 @@ final class NioConnection implements Connector.Connection {
       buffer.clear();
       int count = open.read(buffer);
       if (count < 0) {
-        String hint = tls == null && !inbound.upgraded ? " (if it uses TLS, set its CA)" : "";
+        String hint =
+            tls == null && !inbound.upgraded
+                ? " (if it uses TLS, set its CA; a proxy may have no live peer)"
+                : "";
         runtime.execute(() -> fail("the peer closed the connection" + hint));
         return;
       }
