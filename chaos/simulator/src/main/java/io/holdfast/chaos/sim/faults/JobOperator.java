@@ -38,7 +38,7 @@ public final class JobOperator {
     }
     // A follower with a faster disk applies first. The checks must know the state that decides.
     if (leader.core().appliedIndex() < cluster.ledger().appliedIndex()) {
-      world.afterMillis(1, () -> act(random));
+      world.coverage().mark("jobs: operator finds the leader behind");
       return;
     }
     String lock = fleet.jobs().get(random.nextInt(fleet.jobs().size())).lock();
