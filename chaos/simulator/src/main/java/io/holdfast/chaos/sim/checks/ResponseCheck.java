@@ -164,7 +164,10 @@ public final class ResponseCheck implements Ledger.Listener {
   private List<Reply> withoutEntry(Sent sent) {
     Request request = sent.request;
     if (request.session() == 0 && !(request instanceof Request.GetSession)) {
-      return Stream.ofNullable(Responses.read(locks, request)).toList();
+      SessionModel opened = log.sessionOf(sent.principal, request);
+      return opened != null && !opened.living
+          ? Responses.afterEnd(opened, request)
+          : Stream.ofNullable(Responses.read(locks, request)).toList();
     }
     SessionModel session = Objects.requireNonNull(log.sessionOf(sent.principal, request));
     if (!mayUse(sent, session)) {
