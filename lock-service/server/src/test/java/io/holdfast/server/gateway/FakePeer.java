@@ -351,7 +351,9 @@ final class FakePeer implements PeerPort, AutoCloseable {
                       0,
                       1,
                       8,
-                      new PeerBuild("1.0", "abc"))),
+                      new PeerBuild("1.0", "abc"),
+                      400,
+                      "connect timed out")),
               "storage failed",
               8);
       case FORCE_RELEASE ->

@@ -201,7 +201,15 @@ class OpenApiTest {
         }
         harness.peer.answer(
             request ->
-                new Reply.Failed(code, "m", "f", "v", FakePeer.LEADER, List.of("a", "b"), 5));
+                new Reply.Failed(
+                    code,
+                    "m",
+                    "f",
+                    "v",
+                    FakePeer.LEADER,
+                    List.of("a", "b"),
+                    5,
+                    Reply.Failed.TIMEOUT));
         HttpResponse<String> answer = send(endpoint, sampleBody(endpoint).toString());
         assertThat(answer.statusCode()).isEqualTo(code.httpStatus());
         assertThat(answer.headers().firstValue("content-type"))
