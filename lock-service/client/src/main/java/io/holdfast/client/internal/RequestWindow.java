@@ -28,7 +28,8 @@ final class RequestWindow {
   void remove(long number) {
     if (unanswered.remove(number) != null
         && !unanswered.isEmpty()
-        && number < unanswered.firstKey()) {
+        && number < unanswered.firstKey()
+        && unanswered.lastKey() >= number + SIZE) {
       List.copyOf(unanswered.subMap(number + SIZE, unanswered.firstKey() + SIZE).values())
           .forEach(link::sendHeldBack);
     }
