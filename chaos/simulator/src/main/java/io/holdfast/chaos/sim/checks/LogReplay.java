@@ -188,7 +188,7 @@ final class LogReplay implements ProtocolModel.Choices {
       session = new SessionModel(model.index, principal, ttlMillis, opening);
       session.renewedNanos = sent.sentNanos();
       model.sessions.put(session.id, session);
-      opened.put(List.of(principal, opening), session);
+      session.reopened = opened.put(List.of(principal, opening), session) != null;
     }
     Reply reply = new Reply.SessionOpened(session.id, session.ttlMillis, repeated);
     return opening instanceof Request.Acquire

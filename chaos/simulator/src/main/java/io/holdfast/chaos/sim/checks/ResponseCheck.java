@@ -165,7 +165,8 @@ public final class ResponseCheck implements Ledger.Listener {
     Request request = sent.request;
     if (request.session() == 0 && !(request instanceof Request.GetSession)) {
       SessionModel opened = log.sessionOf(sent.principal, request);
-      return opened != null && !opened.living
+      // A leader that is behind may still remember the end of the earlier session.
+      return opened != null && (!opened.living || opened.reopened)
           ? Responses.afterEnd(opened, request)
           : Stream.ofNullable(Responses.read(locks, request)).toList();
     }

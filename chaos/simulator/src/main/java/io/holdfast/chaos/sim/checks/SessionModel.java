@@ -41,6 +41,9 @@ final class SessionModel {
   boolean closed;
   long endIndex;
 
+  /** Whether the same request opened an earlier session, which has ended. */
+  boolean reopened;
+
   /** How many sessions of the cluster had ended before the entry that ended this one. */
   long endedAfter;
 
