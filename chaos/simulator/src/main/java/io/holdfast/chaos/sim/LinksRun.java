@@ -17,7 +17,7 @@ import java.util.Set;
 /**
  * One run of the attack {@code links}: a follower misses many writes, and returns over a {@link
  * SlowLink} that stays slow. Unless the quorum needs the follower, writes continue, and must not
- * wait for it. In some runs the leader dies halfway through.
+ * wait for it. In some runs the leader dies halfway through, or the follower's disk has no room.
  */
 final class LinksRun {
   private static final long BOOTSTRAP_MILLIS_MAX = 20_000;
@@ -27,6 +27,7 @@ final class LinksRun {
   private static final long WRITE_EVERY_MILLIS = 200;
   private static final long WRITE_MILLIS_MAX = 100;
   private static final long INTERRUPTION_MILLIS = 60;
+  private static final long NO_ROOM_MILLIS = 3_000;
 
   private final SimWorld world;
   private final Stepper time;
@@ -95,6 +96,10 @@ final class LinksRun {
     }
     if (!link.needed() && world.random().of("leader-dies", 0).nextInt(4) == 0) {
       killHalfway(leader, slow);
+    } else if (link.needed()
+        && slow.core().lastEntry().index() < leader.core().firstEntryPosition().index()
+        && world.random().of("no-room", 0).nextInt(4) == 0) {
+      refuseSnapshotsAtFirst(leader, slow);
     } else if (catchesUp(leader, slow)) {
       Liveness.everyPeerServes(world, time, () -> List.of(leader, slow));
     }
@@ -162,6 +167,19 @@ final class LinksRun {
         BOOTSTRAP_MILLIS_MAX + check.millisMax(),
         () -> slow.core().appliedIndex() > goal,
         () -> slow.id() + " does not catch up with the next leader");
+  }
+
+  /** Nothing is written meanwhile, so no newer snapshot replaces a transfer that is stuck. */
+  private void refuseSnapshotsAtFirst(ServicePeer leader, ServicePeer slow) {
+    SlowLinkCheck check = new SlowLinkCheck(world, cluster.network(), link, leader, slow);
+    long goal = leader.core().commitIndex();
+    slow.health().refuseSnapshots(1);
+    world.afterMillis(NO_ROOM_MILLIS, () -> slow.health().refuseSnapshots(0));
+    time.await(
+        "liveness",
+        BOOTSTRAP_MILLIS_MAX + check.millisMax(),
+        () -> slow.core().appliedIndex() >= goal,
+        () -> slow.id() + " does not catch up once its disk has room");
   }
 
   /** The follower must get what it missed, and then what was written meanwhile. */
