@@ -97,6 +97,29 @@ func TestEachLimitOfAPeerIsNamed(t *testing.T) {
 	concurrently(t, 100, func(int) error { _, err := c.Read(background, "a"); return err })
 }
 
+// The peer must have the settings of limits-per-client.properties.
+func TestEachLimitPerClientIsNamed(t *testing.T) {
+	const sixBytesInJSON = "\x01"
+	c := anotherClient(t)
+	_, err := c.AcquireAll(background, []string{"a", "b", "c", "d", "e"})
+	mentions(t, err, "limit.share-percent of locks")
+
+	lease, err := c.Campaign(background, "a", strings.Repeat(sixBytesInJSON, 2000))
+	must(t, err)
+	for i := 0; i < 20 && !strings.Contains(fmt.Sprint(err), "limit.unread-bytes"); i++ {
+		c := anotherClient(t) // A new socket has small buffers.
+		concurrently(t, 1000, func(int) error { _, err := c.Read(background, "a"); return err })
+		_, err = c.Read(cancelled(), "a") // Only a call without the time to retry fails.
+	}
+	mentions(t, err, "limit.unread-bytes")
+
+	ctx, cancel := context.WithTimeout(background, 5*time.Second)
+	defer cancel()
+	err = lease.Publish(ctx, strings.Repeat(sixBytesInJSON, valueBytesMax))
+	is(t, err, ErrOutcomeUnknown)
+	mentions(t, err, "limit.client-bytes")
+}
+
 func anotherClient(t *testing.T) *Client {
 	client, _ := realClient(t)
 	client.link.log.target = slog.New(slog.NewTextHandler(io.Discard, nil)) // Leases are dropped.

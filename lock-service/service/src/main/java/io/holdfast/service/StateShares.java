@@ -242,7 +242,9 @@ final class StateShares {
             + share
             + " "
             + what
-            + " allowed per principal, or per address if authentication is off; release"
-            + " what is not needed, or have an administrator end its sessions");
+            + " allowed per principal, or per address if authentication is off"
+            + " (limit.share-percent of "
+            + limit.field()
+            + "); release what is not needed, or have an administrator end its sessions");
   }
 }

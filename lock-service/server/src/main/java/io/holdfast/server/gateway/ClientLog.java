@@ -50,7 +50,7 @@ final class ClientLog {
     slow.happened(
         more ->
             LOG.warn(
-                "client {} was disconnected: it left more than {} bytes unread{}",
+                "client {} was disconnected: it left more than {} bytes unread (limit.unread-bytes){}",
                 from,
                 unreadBytes,
                 others(more)));

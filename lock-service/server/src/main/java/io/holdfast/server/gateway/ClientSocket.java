@@ -39,6 +39,7 @@ final class ClientSocket extends NioSocketChannel {
   private final LoopShares shares;
   private final String client;
   private OpenConnections.@Nullable Connection entry;
+  private Runnable beforeGivingWay = () -> {};
   private int lastRead;
   private long notUnderstood;
 
@@ -66,7 +67,7 @@ final class ClientSocket extends NioSocketChannel {
     Runnable cutOff =
         () -> {
           whenCutOff.accept(client());
-          cutOff();
+          giveWay();
         };
     this.client =
         remoteAddress() == null
@@ -95,6 +96,24 @@ final class ClientSocket extends NioSocketChannel {
 
   void setEntry(OpenConnections.Connection entry) {
     this.entry = entry;
+  }
+
+  /** Sets what the event loop does before it closes this socket to make room for others. */
+  void beforeGivingWay(Runnable action) {
+    beforeGivingWay = action;
+  }
+
+  private void giveWay() {
+    if (!eventLoop().inEventLoop()) {
+      eventLoop().execute(this::giveWay);
+      return;
+    }
+    try {
+      beforeGivingWay.run();
+      flush();
+    } finally {
+      cutOff();
+    }
   }
 
   /** From the first handler, because others would first say goodbye and wait for an answer. */

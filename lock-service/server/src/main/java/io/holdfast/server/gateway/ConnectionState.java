@@ -95,6 +95,13 @@ final class ConnectionState {
     }
   }
 
+  /** See {@link ClientSocket#beforeGivingWay}. */
+  void beforeGivingWay(Runnable action) {
+    if (accepted != null) {
+      accepted.socket().beforeGivingWay(action);
+    }
+  }
+
   /** See {@link ClientSocket#work}. */
   void work(Runnable something) {
     if (accepted == null) {

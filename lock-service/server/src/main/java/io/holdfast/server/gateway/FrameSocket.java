@@ -44,6 +44,13 @@ final class FrameSocket extends StreamSocket {
   }
 
   @Override
+  void writeLast(ServerMessage message) {
+    FrameBuffer last = new FrameBuffer();
+    ProtocolCodec.encodeMessages(List.of(message), last);
+    socket.write(Buffer.buffer(Arrays.copyOf(last.array(), last.size())));
+  }
+
+  @Override
   void writeSignOfLife() {
     unread().track(SIGN_OF_LIFE.length, socket.write(Buffer.buffer(SIGN_OF_LIFE)));
   }

@@ -342,9 +342,24 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
     if (unread().isOverfull()) {
       parts.metrics().add(GatewayCounter.SLOW_CLIENTS);
       parts.clientLog().slow(socket.remote(), parts.settings().bounds().unreadBytes());
+      explainClose("this connection has too many unread responses (limit.unread-bytes)");
       close();
     } else if (closing) {
       close();
+    }
+  }
+
+  /** The socket is about to be closed to make room for others. */
+  void givesWay() {
+    explainClose(
+        "this client has the most bytes of incomplete requests or unread responses, and the peer"
+            + " has no room for more (limit.client-bytes)");
+  }
+
+  /** Clients remember an overload across connections, and quote it if a call times out. */
+  private void explainClose(String why) {
+    if (state != State.CLOSED) {
+      socket.writeLast(new ServerMessage.Answer(0, Reply.Failed.of(ErrorCode.OVERLOADED, why)));
     }
   }
 

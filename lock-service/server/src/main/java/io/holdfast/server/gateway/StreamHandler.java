@@ -158,6 +158,7 @@ final class StreamHandler {
               streams.remove(closed);
               origin.connection().gone();
             });
+    origin.connection().beforeGivingWay(stream::givesWay);
     streams.add(stream);
     return stream;
   }

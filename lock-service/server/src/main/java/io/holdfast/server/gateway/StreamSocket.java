@@ -21,6 +21,9 @@ abstract class StreamSocket {
   /** Sends messages, in one write unless they are large; stops when the client is overfull. */
   abstract void write(List<ServerMessage> messages);
 
+  /** Sends the reason for a close, even to an overfull client and during {@link #write}. */
+  abstract void writeLast(ServerMessage message);
+
   /** Sends the smallest possible sign of life to the client and to proxies in between. */
   abstract void writeSignOfLife();
 

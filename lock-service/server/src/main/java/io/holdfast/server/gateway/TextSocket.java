@@ -29,6 +29,12 @@ final class TextSocket extends StreamSocket {
   }
 
   @Override
+  void writeLast(ServerMessage message) {
+    socket.writeTextMessage(
+        new String(ProtocolCodec.encodeMessage(message), StandardCharsets.UTF_8));
+  }
+
+  @Override
   void writeSignOfLife() {
     socket.writePing(Buffer.buffer());
   }

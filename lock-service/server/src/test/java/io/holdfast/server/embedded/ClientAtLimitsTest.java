@@ -6,17 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.Closer;
 import com.google.common.net.HostAndPort;
+import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.Lease;
 import io.holdfast.client.LimitExceededException;
 import io.holdfast.client.LockChange;
+import io.holdfast.client.OutcomeUnknownException;
 import io.holdfast.client.UnavailableException;
 import io.holdfast.client.WatchListener;
 import io.holdfast.fixtures.Waits;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -26,11 +31,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The Java client meets the limits of a real peer, and its errors name them. */
+/**
+ * The Java client meets the limits of a real peer, and its errors name them. No client can reach
+ * the limits of HTTP bodies, headers and URIs: its only HTTP request is the short upgrade.
+ */
 @Timeout(180)
 @Tag("slow")
 class ClientAtLimitsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final String SIX_BYTES_IN_JSON = "\1";
 
   private final Path directory;
 
@@ -123,7 +132,7 @@ class ClientAtLimitsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "locks, 4, 50, 3, the 2 locks allowed",
+    "locks, 4, 50, 3, limit.share-percent of locks",
     "locks-per-session, 2, 100, 3, holdsPerSession",
     "state-bytes, 1048576, 100, 3000, stateBytes"
   })
@@ -145,6 +154,51 @@ class ClientAtLimitsTest {
 
       assertExceeds(
           CompletableFuture.anyOf(calls(3, it -> peer.client().lock("a").acquireAsync())), name);
+    }
+  }
+
+  @Test
+  void aRequestThatThePeerHasNoRoomForNamesTheLimit() throws Exception {
+    try (EmbeddedPeer peer = start("client-bytes", 1 << 20, 100);
+        HoldfastClient client =
+            HoldfastClient.builder()
+                .endpoints(peer.clientAddress())
+                .sessionTtl(TIMEOUT)
+                .requestTimeout(Duration.ofSeconds(5))
+                .build()) {
+      Lease lease = client.lock("a").acquire();
+
+      assertThatThrownBy(() -> lease.publish(SIX_BYTES_IN_JSON.repeat(65_536)))
+          .isInstanceOf(OutcomeUnknownException.class)
+          .hasMessageContaining("limit.client-bytes");
+    }
+  }
+
+  @Test
+  void readsOutlastADisconnectionThatNamesTheUnreadLimit() throws Exception {
+    List<String> reasons = new CopyOnWriteArrayList<>();
+    ClientListener listener =
+        new ClientListener() {
+          @Override
+          public void disconnected(String address, String reason) {
+            reasons.add(reason);
+          }
+        };
+    try (EmbeddedPeer peer = start("unread-bytes", 16_384, 100);
+        Lease lease = peer.client().lock("a").acquire()) {
+      lease.publish(SIX_BYTES_IN_JSON.repeat(4096));
+
+      while (!reasons.toString().contains("limit.unread-bytes")) {
+        // A new socket has small buffers.
+        try (HoldfastClient reader =
+            HoldfastClient.builder()
+                .endpoints(peer.clientAddress())
+                .requestTimeout(TIMEOUT)
+                .listener(listener)
+                .build()) {
+          CompletableFuture.allOf(calls(1000, it -> reader.reads().lockAsync("a"))).get();
+        }
+      }
     }
   }
 
