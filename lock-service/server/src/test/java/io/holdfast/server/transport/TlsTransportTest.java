@@ -120,7 +120,8 @@ class TlsTransportTest {
                 stranger.ping(one.id, 666);
                 return said.size() >= 2 && said.stream().anyMatch(it -> it.contains(refuser));
               });
-      assertThat(said).allMatch(it -> it.contains("(the other side is 127.0.0.1:"));
+      String otherSide = "(the other side is|connections to peer-[12] at) 127.0.0.1:";
+      assertThat(said).allSatisfy(it -> assertThat(it).containsPattern(otherSide));
     } finally {
       log.detachAppender(listener);
     }
