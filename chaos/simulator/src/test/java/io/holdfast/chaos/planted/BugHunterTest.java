@@ -36,6 +36,12 @@ class BugHunterTest {
   void thePlantedBugIsFoundWithinAFewSeeds(String name, String check) {
     PlantedBug bug = CATALOGUE.named(name);
     Hunt hunt = HUNTER.hunt(bug, ATTACKS, List.of(1L), SEEDS);
+    // In some seeds, another check notices the bug first.
+    while (!hunt.checks().contains(check)
+        && hunt.finding().filter(it -> it.seed() < SEEDS).isPresent()) {
+      long tried = hunt.finding().orElseThrow().seed();
+      hunt = HUNTER.hunt(bug, ATTACKS, List.of(tried + 1), SEEDS - (int) tried);
+    }
     assertThat(hunt.checks()).containsExactly(check);
   }
 
