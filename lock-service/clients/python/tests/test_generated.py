@@ -357,7 +357,8 @@ class Case:
             eventually(lambda: all(it.done() for it in self._futures[:]) and not self._running)
             eventually(lambda: not clients[0].read(self.name).holders)
         except AssertionError:
-            return ["a call hangs, or a hold remains"]
+            calls_ended = [it.done() for it in self._futures]
+            return [f"a call hangs, or a hold remains: {calls_ended=}, {self.errors=}"]
         self.faults += [repr(it.exception()) for it in callers if it.done() and it.exception()]
         self.faults += [repr(it) for it in self.errors.values() if not is_expected(it)]
         if not self.is_leader and {*calls[0], *calls[1]} - self.ran - self.errors.keys():

@@ -99,7 +99,7 @@ class Part:
 
     @classmethod
     def of_workers(cls, workers: list[object]) -> list["Part"]:
-        parts = cls._returned.copy().items()
+        parts = [(it, cls._returned.get(it, ())) for it in list(cls._returned)]
         return [part for part, own in parts if any(it in own for it in workers)]
 
     def end(self, failed: bool) -> None:
@@ -149,7 +149,7 @@ class Part:
     def refuse_to_block_loop(cls, terms: Terms) -> None:
         """A blocking acquire cannot wait for a future that only its own thread can complete."""
         if cls._on_loops and terms.wait and (loop := running_loop()):
-            covers = {it.cover for it, on in cls._on_loops.copy().items() if on is loop}
+            covers = {it.cover for it in list(cls._on_loops) if cls._on_loops.get(it) is loop}
             if terms.is_excluded_by([it.terms for it in covers if it.lease.is_valid()]):
                 raise deadlock(
                     f"{terms.names} is held for a future of the event loop that this call would"

@@ -36,7 +36,7 @@ if hasattr(os, "register_at_fork"):
 def prolongs(work: object, part: Part) -> None:
     """The part lasts as long as the work."""
     part.lasts_for(WeakSet(_workers_of(work)))
-    for request in _requests.copy().values():
+    for request in list(_requests.values()):  # Before Python 3.12, dict.copy is not atomic.
         _make_way(request)
 
 

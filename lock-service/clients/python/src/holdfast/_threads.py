@@ -120,7 +120,7 @@ class Outcome(Generic[T]):
             self._listeners.pop(key, None)
 
     def _notify(self) -> None:
-        for key in self._listeners.copy():
+        for key in list(self._listeners):
             if listener := self._listeners.pop(key, None):
                 listener()
 
