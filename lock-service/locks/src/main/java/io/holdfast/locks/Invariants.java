@@ -320,7 +320,10 @@ final class Invariants {
     bytes += Weight.of(session) + session.answers.bytes();
     use(session.account, 1, 0, Weight.of(session) + session.answers.bytes());
     finishedBytes += ResponseMemory.bytesOf(session);
-    require(session.rank.spare() == session.answers.spare(), "the rank of session ", session.id);
+    require(
+        session.isUnranked || session.rank.spare() == session.answers.spare(),
+        "the rank of session ",
+        session.id);
     heldBySessions += checkHolds(session);
     waits += session.waitCount();
     entriesOfSessions += checkWaits(session);

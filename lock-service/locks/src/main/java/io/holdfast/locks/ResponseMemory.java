@@ -1,6 +1,8 @@
 package io.holdfast.locks;
 
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeSet;
@@ -17,6 +19,9 @@ final class ResponseMemory {
 
   /** Responses keep this part of the limit, even if locks and sessions fill all of it. */
   private static final int RESERVE_PARTS = 16;
+
+  /** Bounds the work that an eviction has to catch up on. */
+  private static final int UNRANKED_MAX = 64;
 
   /** A session's place in the order of eviction. */
   record Rank(Answers.Spare spare, long units) {
@@ -46,6 +51,10 @@ final class ResponseMemory {
   private final TreeSet<Client> largestFirst =
       new TreeSet<>(
           Comparator.comparingLong((Client it) -> -it.units).thenComparing(it -> it.name));
+
+  /** Sessions that have changed. Only an eviction needs the order, and most states have none. */
+  private final Deque<SessionRecord> unranked = new ArrayDeque<>();
+
   private long units;
   private long bytes;
   private long textBytes;
@@ -75,13 +84,21 @@ final class ResponseMemory {
     count(session, bytesOf(session), session.answers.textBytes());
     Answers.Spare spare = session.answers.spare();
     long size = spare == Answers.Spare.NOTHING ? 0 : 1 + session.answers.spareBytes() / UNIT_BYTES;
-    if (spare != session.rank.spare() || size != session.rank.units()) {
-      rank(session, new Rank(spare, size));
+    units += size - session.spareUnits;
+    session.spareUnits = size;
+    if (!session.isUnranked && (spare != session.rank.spare() || size != session.rank.units())) {
+      session.isUnranked = true;
+      unranked.add(session);
+      rankAllBut(UNRANKED_MAX);
     }
   }
 
   void remove(SessionRecord session) {
     count(session, 0, 0);
+    units -= session.spareUnits;
+    if (session.isUnranked) {
+      unranked.remove(session);
+    }
     if (session.rank.units() > 0) {
       rank(session, Rank.NONE);
     }
@@ -89,7 +106,19 @@ final class ResponseMemory {
 
   /** The session to evict from; null if no more than the reserve of this limit is left. */
   @Nullable SessionRecord victim(long limitBytes) {
-    return spareBytes() > limitBytes / RESERVE_PARTS ? largestFirst.first().sessions.first() : null;
+    if (spareBytes() <= limitBytes / RESERVE_PARTS) {
+      return null;
+    }
+    rankAllBut(0);
+    return largestFirst.first().sessions.first();
+  }
+
+  private void rankAllBut(int left) {
+    while (unranked.size() > left) {
+      SessionRecord session = unranked.remove();
+      session.isUnranked = false;
+      rank(session, new Rank(session.answers.spare(), session.spareUnits));
+    }
   }
 
   private void count(SessionRecord session, long finishedBytes, long texts) {
@@ -109,9 +138,7 @@ final class ResponseMemory {
         byName.computeIfAbsent(principal.isEmpty() ? session.address() : principal, Client::new);
     largestFirst.remove(client);
     client.sessions.remove(session);
-    long more = rank.units() - session.rank.units();
-    client.units += more;
-    units += more;
+    client.units += rank.units() - session.rank.units();
     session.rank = rank;
     if (rank.units() > 0) {
       client.sessions.add(session);

@@ -49,6 +49,8 @@ final class SessionRecord {
   long finishedBytes;
 
   long textBytes;
+  long spareUnits;
+  boolean isUnranked;
 
   ResponseMemory.Rank rank = ResponseMemory.Rank.NONE;
 

@@ -163,6 +163,13 @@ final class Weight {
    * #ofKey}, it counts only for eviction.
    */
   static long ofNames(CommandResult answer) {
+    // The usual two come first, because a test for an interface is slow before JDK 23.
+    if (answer instanceof CommandResult.Granted granted) {
+      return 2L * granted.lock().value().length();
+    }
+    if (answer instanceof CommandResult.Released released) {
+      return 2L * released.lock().value().length();
+    }
     if (answer instanceof CommandResult.GrantedAll all) {
       return all.grants().stream().mapToLong(Weight::ofNames).sum();
     }
