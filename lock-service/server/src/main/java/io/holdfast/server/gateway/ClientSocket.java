@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -105,14 +106,18 @@ final class ClientSocket extends NioSocketChannel {
 
   private void giveWay() {
     if (!eventLoop().inEventLoop()) {
-      eventLoop().execute(this::giveWay);
-      return;
-    }
-    try {
-      beforeGivingWay.run();
-      flush();
-    } finally {
-      cutOff();
+      try {
+        eventLoop().execute(this::giveWay);
+      } catch (RejectedExecutionException stopped) {
+        // The loop has closed its sockets.
+      }
+    } else if (isOpen()) {
+      try {
+        beforeGivingWay.run();
+        flush();
+      } finally {
+        cutOff();
+      }
     }
   }
 
