@@ -42,7 +42,8 @@ class SharedTablesTest(unittest.TestCase):
         self.assertTrue(removed or sys.version_info >= (3, 12))
 
     def test_requests_end_while_work_is_returned(self):
-        part = SimpleNamespace(lasts_for=[].append)
+        kept = []
+        part = SimpleNamespace(lasts_for=lambda _: kept.extend([{} for _ in range(5)] + [_]))
         request = _returned._Request(TERMS, [], [])
         with mock.patch.object(_returned, "_requests", {}) as table:
             self.survives_removals(table, request, lambda: _returned.prolongs(self, part))
