@@ -64,7 +64,11 @@ record Baseline(Results results, Plan plan) {
         its highest samples, by a rank test with p < 0.005; that takes %d samples of each build.
         """
         .formatted(
-            results.version(THEIRS).orElse("which did not start"),
+            Contender.withVariants().stream()
+                .filter(it -> it.isOf(Contender.BASELINE))
+                .flatMap(it -> results.version(it.id()).stream())
+                .findFirst()
+                .orElse("which did not start"),
             Results.TELLING_ROUNDS_MIN,
             Statistics.SAMPLES_MIN);
   }
@@ -84,6 +88,11 @@ record Baseline(Results results, Plan plan) {
     for (Load load : plan.allArrivals()) {
       checks.add(latency(load, 50));
       checks.add(latency(load, 99));
+    }
+    for (int peers : plan.zones().peers()) {
+      for (Network network : plan.zones().networks()) {
+        plan.zones().loads(network).forEach(load -> checks.add(inZones(peers, network, load)));
+      }
     }
     for (Signal signal : Signal.values()) {
       checks.add(cost("failover after SIG" + signal, "ms", id -> results.outages(id, signal)));
@@ -114,6 +123,20 @@ record Baseline(Results results, Plan plan) {
         load.title() + ", p" + percent,
         "ms",
         id -> ofRounds(id, load, round -> round.percentileMillis(percent)));
+  }
+
+  private Check inZones(int peers, Network network, Load load) {
+    Load delayed = network.apply(load);
+    String measure = peers + " zones, " + delayed.title();
+    String ours = Contender.HOLDFAST.spreadOver(peers).id();
+    String theirs = Contender.BASELINE.spreadOver(peers).id();
+    return load instanceof Load.Pairs
+        ? rate(measure, ours, theirs, delayed)
+        : cost(
+            measure + ", p50",
+            "ms",
+            id ->
+                ofRounds(id.equals(OURS) ? ours : theirs, delayed, it -> it.percentileMillis(50)));
   }
 
   private Check restart(String measure, String unit, Function<RollingRestart, Double> figure) {

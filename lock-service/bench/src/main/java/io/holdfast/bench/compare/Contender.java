@@ -138,8 +138,8 @@ record Contender(
 
   /** The systems that can run with a delay between this many members. Holdfast comes first. */
   static List<Contender> inZones(int members) {
-    return Stream.of("holdfast", "zookeeper", "etcd")
-        .map(id -> parse(id).spreadOver(members))
+    return Stream.of(HOLDFAST, BASELINE, parse("zookeeper"), parse("etcd"))
+        .map(it -> it.spreadOver(members))
         .toList();
   }
 
@@ -156,7 +156,7 @@ record Contender(
         : variant("burst", "burst", "Bursts");
   }
 
-  private Contender spreadOver(int members) {
+  Contender spreadOver(int members) {
     return new Contender(
         id + "-zones-" + members,
         title + ", " + members + " zones",

@@ -80,7 +80,7 @@ record ZoneTables(Results results, ZonePlan plan) {
   /** One for each system, Holdfast's first. A cell that was not measured has no rounds. */
   private List<Cell> cells(int peers, Network network, Load load) {
     String column = network.apply(load).toString();
-    return Contender.inZones(peers).stream()
+    return Contender.withoutBaseline(Contender.inZones(peers)).stream()
         .map(
             it ->
                 new Cell(

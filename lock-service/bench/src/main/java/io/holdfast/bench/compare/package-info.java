@@ -11,10 +11,10 @@
  * library. The part {@code restart} stops the followers first, and each member as soon as the
  * previous one serves; only the client libraries retry.
  *
- * <p>The part {@code zones} warms each system without a delay, and measures no baseline. Its fixed
- * rates get more clients as the delay grows, so that no acquire waits for a free one. The proxy's
- * reads and writes count as the system's time, but its waits for a processor count as delay, so a
- * system that loads the machine raises its own floor a little.
+ * <p>The part {@code zones} warms each system without a delay. Its fixed rates get more clients as
+ * the delay grows, so that no acquire waits for a free one. The proxy's reads and writes count as
+ * the system's time, but its waits for a processor count as delay, so a system that loads the
+ * machine raises its own floor a little.
  */
 @NullMarked
 package io.holdfast.bench.compare;

@@ -74,6 +74,24 @@ class BaselineTest {
   }
 
   @Test
+  void ratesAndLatenciesBetweenZonesAreJudged() {
+    results.version("baseline-zones-3", "Holdfast 0.0.7");
+    for (int round = 0; round < 5; round++) {
+      results.add("holdfast-zones-3", "10ms/arrivals-100", latencies(42, 50));
+      results.add("baseline-zones-3", "10ms/arrivals-100", latencies(22, 50));
+      results.add("holdfast-zones-3", "1ms/arrivals-100", latencies(3, 5));
+      results.add("baseline-zones-3", "1ms/arrivals-100", latencies(3, 5));
+      results.add("holdfast-zones-5", "1ms/1x1", ReportTest.measured(100, ""));
+      results.add("baseline-zones-5", "1ms/1x1", ReportTest.measured(170, ""));
+    }
+
+    assertThat(worse(results))
+        .containsExactly(
+            "3 zones, 10 ms, 100 acquires/s, warm, p50", "5 zones, 1 ms, 1 client, 1 lock");
+    assertThat(new Baseline(results, PLAN).introduction()).contains("Holdfast 0.0.7");
+  }
+
+  @Test
   void rollingRestartsAreJudgedFromTheFifthOn() {
     for (int trial = 1; trial <= 5; trial++) {
       assertThat(checks(results)).allMatch(check -> check.verdict() == Verdict.TOO_FEW_SAMPLES);

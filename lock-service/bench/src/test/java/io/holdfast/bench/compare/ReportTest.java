@@ -259,7 +259,7 @@ class ReportTest {
         .isEqualTo("70.0,310.0 560.0,46.0");
   }
 
-  private static Measured measured(long operations, String error) {
+  static Measured measured(long operations, String error) {
     Histogram latency = new Histogram(3);
     latency.recordValue(2_000);
     return new Measured(1, operations, latency, 0.5, 0.25, 0, error.isEmpty() ? 0 : 1, error, 0);
