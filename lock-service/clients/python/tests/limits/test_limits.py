@@ -60,11 +60,12 @@ class LimitsTest(unittest.IsolatedAsyncioTestCase):
         self.assertEqual({it.holders for it in reads}, {()})
 
     async def test_watches(self) -> None:
-        async def observe(name: str) -> None:
-            async for _ in self.client.observe_async(name):
+        async def observe(number: int) -> None:
+            await asyncio.sleep(number / 2)  # The peer counts a watch once it has begun.
+            async for _ in self.client.observe_async(str(number)):
                 pass
 
-        await self.meets_together("limit.watches-per-connection", [observe("a"), observe("b")])
+        await self.meets_together("limit.watches-per-connection", [*map(observe, range(60))])
 
     def test_sessions(self) -> None:
         self.meets("sessions", lambda it: self.connect().lock(it).acquire())
