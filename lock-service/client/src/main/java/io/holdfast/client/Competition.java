@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -224,16 +225,19 @@ final class Competition<L> {
       return;
     }
     AtomicReference<@Nullable Runnable> withdrawal = new AtomicReference<>();
+    AtomicBoolean ended = new AtomicBoolean();
     Observed observed = begun.observed;
     Completion<List<? extends Holding>> completion =
         new Completion<>() {
           @Override
           public void succeeded(List<? extends Holding> cores) {
+            ended.set(true);
             context.calls().callbacks().complete(() -> hand(joined(cores), result, future));
           }
 
           @Override
           public void failed(CallFailure failure) {
+            ended.set(true);
             context
                 .calls()
                 .callbacks()
@@ -242,10 +246,16 @@ final class Competition<L> {
         };
     context.calls().start(observed.before(completion), it -> withdrawal.set(begun.proceed(it)));
     CompletableFuture<R> unused =
-        future.whenComplete((ignored, failure) -> withdraw(withdrawal, observed));
+        future.whenComplete(
+            (ignored, failure) -> {
+              // A test's runtime runs the next callback within this call, so they would all nest.
+              if (!ended.get()) {
+                withdraw(withdrawal, observed);
+              }
+            });
   }
 
-  /** Does nothing if the acquisition has ended, so it may always be called. */
+  /** Does nothing if the acquisition has ended meanwhile. */
   private void withdraw(AtomicReference<@Nullable Runnable> withdrawal, Observed observed) {
     context
         .calls()

@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class InMemoryHoldfastTest {
   private static final Duration WAIT = Duration.ofSeconds(5);
@@ -45,6 +47,30 @@ class InMemoryHoldfastTest {
       }
       assertThat(client.check("orders/42", token)).isFalse();
     }
+  }
+
+  /** Nested callbacks overflow the stack when about a thousand acquires end together. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void acquiresThatEndTogetherCompleteAtTheSameStackDepth(boolean byClosing) throws Exception {
+    other.lock("a").acquire();
+    List<CompletableFuture<Integer>> depths = new ArrayList<>();
+    for (int waiter = 0; waiter < 20; waiter++) {
+      depths.add(
+          client
+              .lock("a")
+              .tryAcquireAsync(WAIT)
+              .handle((lease, failure) -> new Throwable().getStackTrace().length));
+    }
+
+    if (byClosing) {
+      client.close();
+    } else {
+      holdfast.advance(WAIT);
+    }
+
+    assertThat(depths).allMatch(CompletableFuture::isDone);
+    assertThat(depths.stream().map(CompletableFuture::join).distinct()).hasSize(1);
   }
 
   @Test
