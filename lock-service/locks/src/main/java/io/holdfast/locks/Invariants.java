@@ -35,6 +35,8 @@ final class Invariants {
   private long jobBytes;
   private long bytes;
   private long finishedBytes;
+  private long spareUnits;
+  private int unranked;
   private final Map<Account, Usage> usages = new LinkedHashMap<>();
 
   Invariants(State state) {
@@ -320,10 +322,9 @@ final class Invariants {
     bytes += Weight.of(session) + session.answers.bytes();
     use(session.account, 1, 0, Weight.of(session) + session.answers.bytes());
     finishedBytes += ResponseMemory.bytesOf(session);
-    require(
-        session.isUnranked || session.rank.spare() == session.answers.spare(),
-        "the rank of session ",
-        session.id);
+    spareUnits += session.spareUnits;
+    unranked += session.isUnranked ? 1 : 0;
+    require(state.responses.isUpToDate(session), "the rank of session ", session.id);
     heldBySessions += checkHolds(session);
     waits += session.waitCount();
     entriesOfSessions += checkWaits(session);
@@ -343,6 +344,7 @@ final class Invariants {
         "sessions and locks disagree on the holds: ",
         heldBySessions);
     require(finishedBytes == state.responses.bytes(), "responses are miscounted: ", finishedBytes);
+    require(state.responses.hasTotals(spareUnits, unranked), "ranks are miscounted: ", spareUnits);
     require(waits == state.waitCount, "waits are miscounted: ", waits);
     require(entriesOfSessions == entries, "queues and sessions differ: ", entriesOfSessions);
   }

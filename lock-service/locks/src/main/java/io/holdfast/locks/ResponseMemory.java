@@ -83,7 +83,7 @@ final class ResponseMemory {
   void update(SessionRecord session) {
     count(session, bytesOf(session), session.answers.textBytes());
     Answers.Spare spare = session.answers.spare();
-    long size = spare == Answers.Spare.NOTHING ? 0 : 1 + session.answers.spareBytes() / UNIT_BYTES;
+    long size = unitsOf(session, spare);
     units += size - session.spareUnits;
     session.spareUnits = size;
     if (!session.isUnranked && (spare != session.rank.spare() || size != session.rank.units())) {
@@ -91,6 +91,24 @@ final class ResponseMemory {
       unranked.add(session);
       rankAllBut(UNRANKED_MAX);
     }
+  }
+
+  private static long unitsOf(SessionRecord session, Answers.Spare spare) {
+    return spare == Answers.Spare.NOTHING ? 0 : 1 + session.answers.spareBytes() / UNIT_BYTES;
+  }
+
+  /** Whether the session's size is up to date, and its rank too unless it is queued for ranking. */
+  boolean isUpToDate(SessionRecord session) {
+    Answers.Spare spare = session.answers.spare();
+    return session.spareUnits == unitsOf(session, spare)
+        && (session.isUnranked
+            ? unranked.contains(session)
+            : session.rank.spare() == spare && session.rank.units() == session.spareUnits);
+  }
+
+  /** Whether these sums over the open sessions are all that it counts. */
+  boolean hasTotals(long spareUnits, int unrankedSessions) {
+    return units == spareUnits && unranked.size() == unrankedSessions;
   }
 
   void remove(SessionRecord session) {

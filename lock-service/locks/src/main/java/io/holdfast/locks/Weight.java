@@ -165,18 +165,22 @@ final class Weight {
   static long ofNames(CommandResult answer) {
     // The usual two come first, because a test for an interface is slow before JDK 23.
     if (answer instanceof CommandResult.Granted granted) {
-      return 2L * granted.lock().value().length();
+      return ofName(granted.lock());
     }
     if (answer instanceof CommandResult.Released released) {
-      return 2L * released.lock().value().length();
+      return ofName(released.lock());
     }
     if (answer instanceof CommandResult.GrantedAll all) {
       return all.grants().stream().mapToLong(Weight::ofNames).sum();
     }
     if (answer instanceof CommandResult.Deadlock deadlock) {
-      return deadlock.cycle().stream().mapToLong(link -> 2L * link.lock().value().length()).sum();
+      return deadlock.cycle().stream().mapToLong(link -> ofName(link.lock())).sum();
     }
-    return answer instanceof NamesLock named ? 2L * named.lock().value().length() : 0;
+    return answer instanceof NamesLock named ? ofName(named.lock()) : 0;
+  }
+
+  private static long ofName(LockName name) {
+    return 2L * name.value().length();
   }
 
   /** The text id of an answer, with its entry in a map. */
