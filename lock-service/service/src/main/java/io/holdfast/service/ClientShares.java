@@ -38,7 +38,7 @@ final class ClientShares {
     }
     return count >= countMax
         ? Refusals.limit(field, countMax, what)
-        : Refusals.limit(field, shareMax, what + " of one client");
+        : Refusals.limit(field, shareMax, what + " of one client (limit.share-percent)");
   }
 
   void add(String client, int more) {
