@@ -171,7 +171,7 @@ jobs:
   long:
     name: ${{ matrix.part }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
