@@ -101,9 +101,9 @@ final class FollowerRole {
   }
 
   /**
-   * Stands in for the heartbeats that wait behind a large message. The receipt is a refusal at
-   * index 0, which leaders of every release take as a sign of life and otherwise ignore. A peer
-   * that knows no leader sends it too, because the message may be from one.
+   * Replaces the heartbeats that wait behind a large message. The reply is a refusal at index 0,
+   * which leaders of every release take as a sign of life and otherwise ignore. A peer that knows
+   * no leader sends it too, because the message may be from one.
    */
   void onPartialMessage(PeerId from) {
     if (from.equals(state.leader())) {

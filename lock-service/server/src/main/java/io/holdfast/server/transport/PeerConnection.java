@@ -14,8 +14,8 @@ interface PeerConnection {
   void open() throws Exception;
 
   /**
-   * Whether the TCP or TLS handshake is still under way. A busy peer may need a second for it, so
-   * do not drop the connection for its silence.
+   * Whether the TCP or TLS handshake is in progress. A busy peer may need a second for it, so do
+   * not drop the connection for its silence.
    */
   boolean isShakingHands();
 
