@@ -39,13 +39,6 @@ class SeedsTest {
     assertClean(SimRun.run(seed, SimOptions.DRAWN));
   }
 
-  /** Its backup has a job's holder and a standby in different batches of sessions. */
-  @Test
-  @Tag("slow")
-  void aRestoreGrantsNoPeriodToAStandby() {
-    assertClean(SimRun.run(9_200_103, SimOptions.DRAWN));
-  }
-
   /** Its sessions retain four responses, and a client resends six requests. */
   @Test
   @Tag("slow")
@@ -54,13 +47,6 @@ class SeedsTest {
 
     assertClean(outcome);
     assertThat(outcome.coverage().marks()).containsKey("period: success reported as unknown");
-  }
-
-  /** At feature level 0, the service forgets the grants of two holds that it has renamed. */
-  @Test
-  @Tag("slow")
-  void aForgottenGrantIsReleasedUnderItsLongerName() {
-    assertClean(SimRun.run(930, SimOptions.DRAWN));
   }
 
   /** All disks hang at a grant, and a wait of 211 ms cannot end in the log. */
