@@ -247,6 +247,7 @@ class AuthorityTest {
         .isInstanceOfSatisfying(
             Reply.Failed.class,
             failed -> assertThat(failed.error()).isEqualTo(ErrorCode.LIMIT_EXCEEDED));
+    assertThat(((Reply.Failed) reply).message()).contains("limit.share-percent");
   }
 
   @Test
