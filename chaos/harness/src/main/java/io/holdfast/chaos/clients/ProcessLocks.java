@@ -421,9 +421,11 @@ final class ProcessLocks implements LockDriver {
       return released;
     }
 
+    /** A later release fails, or the history would say that the lock was held until then. */
     @Override
     public void abandon() {
-      var unused = release();
+      OutcomeException late = unknown("lease-lost", "the hold was given up before its release");
+      released = release().thenCompose(done -> CompletableFuture.failedFuture(late));
     }
 
     @Override
