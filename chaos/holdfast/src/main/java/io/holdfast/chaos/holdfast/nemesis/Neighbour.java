@@ -74,7 +74,7 @@ final class Neighbour {
     void indulge() throws IOException, InterruptedException;
   }
 
-  private Neighbour(String address, long seed) {
+  Neighbour(String address, long seed) {
     int colon = address.lastIndexOf(':');
     this.peer =
         new InetSocketAddress(
@@ -93,11 +93,7 @@ final class Neighbour {
     List<Neighbour> everywhere =
         Stream.of(arguments).skip(1).map(address -> new Neighbour(address, seed)).toList();
     everywhere.forEach(Neighbour::start);
-    long answers = 0;
-    for (Neighbour neighbour : everywhere) {
-      answers += neighbour.awaitAnswers();
-    }
-    System.out.println(answers);
+    System.out.println(awaitAnswers(everywhere));
     System.in.transferTo(OutputStream.nullOutputStream());
   }
 
@@ -118,10 +114,15 @@ final class Neighbour {
     }
   }
 
-  /** Waits for the first answer; returns how many there are. */
-  private long awaitAnswers() throws InterruptedException {
-    boolean answered = firstAnswer.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-    return answered ? answers.get() : 0;
+  /**
+   * Waits for each peer's first answer in turn, and then counts all answers. Late ones count too,
+   * because the peers make a greedy client wait.
+   */
+  static long awaitAnswers(List<Neighbour> everywhere) throws InterruptedException {
+    for (Neighbour neighbour : everywhere) {
+      boolean unused = neighbour.firstAnswer.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    return everywhere.stream().mapToLong(neighbour -> neighbour.answers.get()).sum();
   }
 
   private static void repeat(Habit habit) {
@@ -361,7 +362,7 @@ final class Neighbour {
     }
   }
 
-  private void count() {
+  void count() {
     answers.incrementAndGet();
     firstAnswer.countDown();
   }
