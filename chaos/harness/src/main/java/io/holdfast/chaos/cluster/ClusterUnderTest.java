@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -117,6 +118,12 @@ public interface ClusterUnderTest extends AutoCloseable {
 
   /** Cuts links between peers, or says why this cluster cannot. */
   Links links();
+
+  /** Whether the peers are seen not to talk to each other. False where that is not known. */
+  default boolean hasIndependentPeers() throws IOException, InterruptedException {
+    Map<Links.Link, Long> packets = links().packets();
+    return !packets.isEmpty() && packets.values().stream().allMatch(count -> count == 0);
+  }
 
   /** What a peer says about itself now; empty if it does not answer soon. */
   default Optional<PeerStatus> status(int peer) {

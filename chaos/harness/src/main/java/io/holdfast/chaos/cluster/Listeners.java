@@ -2,6 +2,7 @@ package io.holdfast.chaos.cluster;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -44,6 +45,29 @@ public final class Listeners {
           echo "$hf_pid:${20}"
         done"""
         .formatted(sockets(ports), candidates);
+  }
+
+  /** A script that prints the local port of each TCP and UDP socket of these processes. */
+  public static String localPorts(String identities) {
+    return """
+        for hf_process in %s; do
+          hf_dir=/proc/${hf_process%%:*}
+          hf_files=$(ls -l "$hf_dir/fd" 2>/dev/null) || :
+          cat "$hf_dir"/net/tcp* "$hf_dir"/net/udp* 2>/dev/null |
+            while read -r _ hf_local _ _ _ _ _ _ _ hf_inode _; do
+              case $hf_files in *"socket:[$hf_inode]"*) echo "port ${hf_local##*:}" ;; esac
+            done
+        done"""
+        .formatted(identities);
+  }
+
+  /** The ports in the output of {@link #localPorts}. */
+  public static List<Integer> portsIn(String output) {
+    return output
+        .lines()
+        .filter(line -> line.matches("port [0-9A-F]{4}"))
+        .map(line -> Integer.valueOf(line.substring("port ".length()), 16))
+        .toList();
   }
 
   /** A script that prints each of these processes with a checksum of its command line. */

@@ -23,6 +23,7 @@ import io.holdfast.chaos.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
 /** A lock service that a JSON file describes; docs/other-systems.md has the format. Thread-safe. */
 public final class SystemFile implements SystemUnderTest {
   static final int PEERS_MAX = 9;
+  private static final int FAILOVER_SECONDS_MAX = 3_600;
 
   private static final List<String> FIELDS =
       List.of(
@@ -54,6 +56,7 @@ public final class SystemFile implements SystemUnderTest {
           "ready",
           "leader",
           "elections",
+          "failsOverAfter",
           "mayExit",
           "driver",
           "freesAfter",
@@ -83,6 +86,7 @@ public final class SystemFile implements SystemUnderTest {
   private final ReadyProbe ready;
   private final Optional<Probe> leader;
   private final boolean elections;
+  private final Optional<Duration> failsOverAfter;
   private final Predicate<List<String>> mayExit;
   private final String driver;
   private final PromiseFields promises;
@@ -133,6 +137,7 @@ public final class SystemFile implements SystemUnderTest {
     ready = new ReadyProbe(file, new Probe(root.get("ready"), directory));
     leader = leader(root.get("leader"), directory);
     elections = root.get("elections").flag(true);
+    failsOverAfter = failoverTime(root.get("failsOverAfter"));
     mayExit = ExitField.read(root, installed);
     driver = installed.isPresent() ? "" : root.get("driver").shellCommand();
     promises = installed.isPresent() ? PromiseFields.NONE : PromiseFields.read(root);
@@ -223,6 +228,17 @@ public final class SystemFile implements SystemUnderTest {
     return name;
   }
 
+  private static Optional<Duration> failoverTime(Field field) {
+    if (!field.isGiven()) {
+      return Optional.empty();
+    }
+    if (!field.value().isObject()) {
+      throw field.expected("an object such as {\"seconds\": 60}");
+    }
+    field.allow("seconds");
+    return Optional.of(Duration.ofSeconds(field.get("seconds").number(1, FAILOVER_SECONDS_MAX)));
+  }
+
   private static Optional<Probe> leader(Field field, Path directory) {
     if (!field.isGiven()) {
       return Optional.empty();
@@ -303,6 +319,11 @@ public final class SystemFile implements SystemUnderTest {
   @Override
   public boolean electsLeaders() {
     return elections;
+  }
+
+  @Override
+  public Optional<Duration> failsOverAfter() {
+    return failsOverAfter.or(() -> installed.flatMap(SystemUnderTest::failsOverAfter));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.hosts;
 
+import io.holdfast.chaos.cluster.Listeners;
 import io.holdfast.chaos.cluster.PacketFilter;
 import io.holdfast.chaos.hosts.Inventory.Commands;
 import io.holdfast.chaos.hosts.Inventory.Host;
@@ -73,6 +74,7 @@ final class DryRun {
     }
     if (Need.PAUSE.isIn(faults)) {
       add("pause", shell, Scripts.pause(PROCESSES));
+      add("see whether the server talks to other peers", shell, Listeners.localPorts(PROCESSES));
     }
     if (Need.STOP.isIn(faults)) {
       add("rolling-restart", shell, Scripts.stop(service));

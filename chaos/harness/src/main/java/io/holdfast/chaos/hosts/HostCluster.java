@@ -259,6 +259,20 @@ final class HostCluster implements ClusterUnderTest {
     return links;
   }
 
+  /** Packets are not counted here, because that would change the hosts' firewalls. */
+  @Override
+  public boolean hasIndependentPeers() throws IOException, InterruptedException {
+    if (!Need.PAUSE.isIn(faults) || !inventory.peerPorts().isEmpty() || system.reportsRoles()) {
+      return false;
+    }
+    for (int peer : peers()) {
+      if (!service(peer).usesOnly(ports(system, inventory.host(peer)))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   @Override
   public boolean isReady(int peer) {
     boolean ready = system.isReady(peer, clientAddress(peer));

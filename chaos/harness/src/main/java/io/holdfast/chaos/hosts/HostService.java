@@ -1,6 +1,7 @@
 package io.holdfast.chaos.hosts;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
+import io.holdfast.chaos.cluster.Listeners;
 import io.holdfast.chaos.hosts.Guards.Guard;
 import io.holdfast.chaos.hosts.Inventory.Service;
 import io.holdfast.chaos.hosts.ProcessTable.Server;
@@ -110,6 +111,13 @@ final class HostService {
     program = server().main().program();
     following = new Following(ports, exits);
     look();
+  }
+
+  /** Whether the server has sockets on these local ports, and on no other. */
+  boolean usesOnly(List<Integer> ports) throws IOException, InterruptedException {
+    String script = Listeners.localPorts(server().identities());
+    List<Integer> used = Listeners.portsIn(shell.run("listing the server's sockets", script));
+    return !used.isEmpty() && ports.containsAll(used);
   }
 
   boolean isFollowed() {

@@ -80,7 +80,11 @@ public final class Assessment {
     Optional<String> doubt = suspensions.doubt(record, judged);
     record = Verdicts.concluded(record, judged, lacks, doubt);
     if (record.setup().countingRule()) {
-      record = record.withPromises(new Promises(run, record, doubt.isPresent()).cells());
+      Promises promises = new Promises(run, record, doubt.isPresent());
+      record =
+          record
+              .with(record.outcome(), faults, promises.notTested())
+              .withPromises(promises.cells());
     }
     RunFolder.writeJson(folder.record(), record);
     Map<String, String> descriptions = new HashMap<>();

@@ -19,16 +19,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the table of promises by faults. A cell is broken if a violation of the promise involves
  * a time at which such a fault was active, and otherwise held if a {@linkplain Trials trial} across
- * one of these faults passed.
+ * one of these faults passed, to which the service {@linkplain Reactions had to react}.
  */
 final class Promises {
   private final RunRecord run;
   private final Set<Capability> capabilities;
   private final Trials trials;
+  private final Reactions reactions;
   private final boolean isExcused;
   private final List<Breach> breaches = new ArrayList<>();
 
@@ -37,6 +39,7 @@ final class Promises {
   Promises(Check.StoredRun stored, RunRecord run, boolean isExcused) {
     this.run = run;
     this.isExcused = isExcused;
+    this.reactions = new Reactions(stored.history(), run);
     this.capabilities = stored.subject().capabilities();
     this.trials = new Trials(stored.history(), run, stored.judge()::passed);
     for (Judged judged : run.judged()) {
@@ -114,11 +117,11 @@ final class Promises {
   private Cell cell(String promise, String fault, Breach breach) {
     if (isExcused) {
       String why = "the machine was suspended before a violation";
-      return new Cell(promise, fault, Cell.NOT_TESTED, why, null);
+      return new Cell(promise, fault, Cell.NOT_TESTED, why, null, longestMillis(fault));
     }
     String why = breach.title() + when(breach.finding(), fault);
     String link = RunPage.linkTo(run, breach.finding()).orElse(breach.file());
-    return new Cell(promise, fault, Cell.BROKEN, why, link);
+    return new Cell(promise, fault, Cell.BROKEN, why, link, longestMillis(fault));
   }
 
   private List<String> faultsOf(Finding finding) {
@@ -144,28 +147,67 @@ final class Promises {
     return " (at " + Html.time(finding.atMillis()) + earlier + ")";
   }
 
-  private Cell tried(Promise promise, String fault) {
-    Trial trial = fault.equals(Cell.NO_FAULT) ? trials.of(promise, null) : across(promise, fault);
-    String result = trial.evidence() == null ? Cell.NOT_TESTED : Cell.HELD;
-    return new Cell(promise.title(), fault, result, trial.why(), trial.evidence());
-  }
-
-  private Trial across(Promise promise, String name) {
-    Trial found =
-        Trial.none(
-            run.notTested().stream()
-                .filter(it -> it.name().equals("fault " + name))
-                .map(Fact::value)
-                .findFirst()
-                .orElse("no such fault counted"));
-    for (Fault fault : run.faults()) {
-      boolean counts = fault.nemesis().equals(name) && fault.error() == null && fault.counts();
+  private Cell tried(Promise promise, String name) {
+    if (name.equals(Cell.NO_FAULT)) {
+      return cellOf(promise, name, trials.of(promise, null), null);
+    }
+    List<String> lacks = new ArrayList<>();
+    for (Fault fault : counted(name)) {
       // Without other traffic, only reads are tried.
-      boolean tries = !Counting.isScenes(fault) || promise == Promise.READS;
-      if (counts && tries && found.evidence() == null) {
-        found = trials.of(promise, fault);
+      if (!Counting.isScenes(fault) || promise == Promise.READS) {
+        Trial trial = trials.of(promise, fault);
+        if (trial.evidence() != null) {
+          trial = reactions.unnoticedWhy(fault).map(Trial::none).orElse(trial);
+        }
+        if (trial.evidence() != null) {
+          return cellOf(promise, name, trial, reactions.lengthMillis(fault));
+        }
+        lacks.add(trial.why());
       }
     }
-    return found;
+    run.notTested().stream()
+        .filter(it -> it.name().equals("fault " + name))
+        .forEach(it -> lacks.add(it.value()));
+    String why = lacks.isEmpty() ? "no such fault counted" : lacks.get(0);
+    return cellOf(promise, name, Trial.none(why), longestMillis(name));
+  }
+
+  private static Cell cellOf(Promise promise, String fault, Trial trial, @Nullable Long millis) {
+    String result = trial.evidence() == null ? Cell.NOT_TESTED : Cell.HELD;
+    return new Cell(promise.title(), fault, result, trial.why(), trial.evidence(), millis);
+  }
+
+  /** The faults of a kind that count, the longest first. */
+  private List<Fault> counted(String name) {
+    return run.faults().stream()
+        .filter(it -> it.nemesis().equals(name) && it.error() == null && it.counts())
+        .sorted(Comparator.comparingLong(reactions::lengthMillis).reversed())
+        .toList();
+  }
+
+  private @Nullable Long longestMillis(String name) {
+    return run.faults().stream()
+        .filter(it -> it.nemesis().equals(name))
+        .map(reactions::lengthMillis)
+        .max(Comparator.naturalOrder())
+        .orElse(null);
+  }
+
+  /**
+   * What the run did not test, with each kind of fault that counted but may have gone unnoticed.
+   */
+  List<Fact> notTested() {
+    List<Fact> untested = new ArrayList<>(run.notTested());
+    for (String name : run.settings().faults()) {
+      List<Fault> faults = counted(name).stream().filter(it -> !Counting.isScenes(it)).toList();
+      List<String> whys =
+          faults.stream().flatMap(it -> reactions.unnoticedWhy(it).stream()).toList();
+      if (!whys.isEmpty()
+          && whys.size() == faults.size()
+          && breaches.stream().noneMatch(it -> faultsOf(it.finding()).contains(name))) {
+        untested.add(new Fact("fault " + name, whys.get(0)));
+      }
+    }
+    return untested;
   }
 }

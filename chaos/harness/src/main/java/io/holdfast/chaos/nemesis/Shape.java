@@ -13,7 +13,7 @@ public enum Shape {
   SPACED,
   /** From a millisecond to a second. */
   BRIEF,
-  /** Two to three TTLs. */
+  /** Two to three TTLs, or longer than the service's failure detection. */
   LONG,
   /** A fault of one peer, and a second one of that peer while it recovers. */
   SAME_PEER,

@@ -39,6 +39,13 @@ public record Draft(FaultPlan plan, List<Long> roundsMillis) {
       }
     }
     notice(draft.plan).ifPresent(notices);
+    draft.plan.faults().stream()
+        .filter(Planned::outlasts)
+        .map(
+            it ->
+                "the last %s will take %d s, to outlast the service's failure detection"
+                    .formatted(it.nemesis(), it.lastsMillis() / 1_000))
+        .forEach(notices);
     return draft;
   }
 
@@ -60,7 +67,9 @@ public record Draft(FaultPlan plan, List<Long> roundsMillis) {
 
   /** The round of a fault, from 0. */
   public long roundOf(Planned fault) {
-    return roundsMillis.stream().filter(it -> it <= fault.atMillis()).count();
+    return fault.outlasts()
+        ? 0
+        : roundsMillis.stream().filter(it -> it <= fault.atMillis()).count();
   }
 
   Draft plus(List<Planned> faults) {

@@ -46,6 +46,8 @@ public record FaultPlan(List<Planned> faults) {
    *     gap after the fault before it in its lane
    * @param scenes whether it is instead a time for scenes without traffic with this kind of fault,
    *     which come when the workloads have ended
+   * @param outlasts whether it {@linkplain Outlasting outlasts} the failure detection. It then hits
+   *     the leader, whatever the time limit
    */
   public record Planned(
       String nemesis,
@@ -55,7 +57,20 @@ public record FaultPlan(List<Planned> faults) {
       int lane,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Shape shape,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean follows,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean scenes) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean scenes,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean outlasts) {
+    /** A fault whose length does not depend on the failure detection. */
+    public Planned(
+        String nemesis,
+        long atMillis,
+        long lastsMillis,
+        long seed,
+        int lane,
+        @Nullable Shape shape,
+        boolean follows,
+        boolean scenes) {
+      this(nemesis, atMillis, lastsMillis, seed, lane, shape, follows, scenes, false);
+    }
 
     /** A fault in a plan of spaced faults only. */
     public Planned(String nemesis, long atMillis, long lastsMillis, long seed, int lane) {
@@ -68,12 +83,14 @@ public record FaultPlan(List<Planned> faults) {
 
     /** The same at another time. */
     Planned at(long millis) {
-      return new Planned(nemesis, millis, lastsMillis, seed, lane, shape, follows, scenes);
+      return new Planned(
+          nemesis, millis, lastsMillis, seed, lane, shape, follows, scenes, outlasts);
     }
 
     /** The same without the fault that it follows. */
     Planned alone() {
-      return new Planned(nemesis, atMillis, lastsMillis, seed, lane, shape, false, scenes);
+      return new Planned(
+          nemesis, atMillis, lastsMillis, seed, lane, shape, false, scenes, outlasts);
     }
   }
 

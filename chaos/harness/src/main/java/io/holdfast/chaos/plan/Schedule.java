@@ -62,6 +62,15 @@ public sealed interface Schedule {
      * @param fromMillis the start of the time for faults, which ends with the run's time limit
      */
     Draft draft(List<Nemesis> nemeses, RunSettings run, long fromMillis) {
+      Draft draft = withinLimit(nemeses, run, fromMillis);
+      List<String> shapeable =
+          nemeses.stream().filter(Nemesis::takesShapes).map(Nemesis::name).toList();
+      return shapes.isEmpty() || shapes.contains(Shape.LONG)
+          ? draft.plus(Outlasting.after(draft.plan(), shapeable, run))
+          : draft;
+    }
+
+    private Draft withinLimit(List<Nemesis> nemeses, RunSettings run, long fromMillis) {
       List<String> kinds = nemeses.stream().map(Nemesis::name).toList();
       List<String> shapeable =
           nemeses.stream().filter(Nemesis::takesShapes).map(Nemesis::name).toList();

@@ -6,9 +6,11 @@ import io.holdfast.pages.Html;
 import io.holdfast.pages.Html.Column;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,7 +29,7 @@ public final class PromiseTable {
 
   private PromiseTable() {}
 
-  /** For the terminal: one line for each promise. */
+  /** For the terminal: one line for each promise, and one with the lengths of the faults. */
   public static List<String> lines(RunRecord record) {
     if (record.promises().isEmpty()) {
       return List.of(ABSENT);
@@ -44,6 +46,18 @@ public final class PromiseTable {
                                 .map(result -> under(result, cells))
                                 .filter(part -> !part.isEmpty())
                                 .collect(Collectors.joining("; ")))));
+    List<String> lengths = new ArrayList<>();
+    grouped(record.promises(), Cell::fault)
+        .forEach(
+            (fault, cells) ->
+                cells.stream()
+                    .mapToLong(PromiseTable::millis)
+                    .filter(it -> it >= 0)
+                    .max()
+                    .ifPresent(it -> lengths.add(fault + " " + Html.seconds(it))));
+    if (!lengths.isEmpty()) {
+      lines.add("longest faults: " + String.join(", ", lengths));
+    }
     return lines;
   }
 
@@ -124,13 +138,19 @@ public final class PromiseTable {
 
   /** Of two cells for the same place, the one that says more, or else the later. */
   private static Cell stronger(Cell earlier, Cell later) {
-    return WEAKEST_FIRST.indexOf(earlier.result()) > WEAKEST_FIRST.indexOf(later.result())
-        ? earlier
-        : later;
+    Comparator<Cell> strength =
+        Comparator.comparingInt((Cell it) -> WEAKEST_FIRST.indexOf(it.result()))
+            .thenComparingLong(it -> it.result().equals(Cell.HELD) ? millis(it) : 0);
+    return strength.compare(earlier, later) > 0 ? earlier : later;
+  }
+
+  private static long millis(Cell cell) {
+    return Objects.requireNonNullElse(cell.longestFaultMillis(), -1L);
   }
 
   private static Cell linked(Cell cell, @Nullable String target) {
-    return new Cell(cell.promise(), cell.fault(), cell.result(), cell.why(), target);
+    return new Cell(
+        cell.promise(), cell.fault(), cell.result(), cell.why(), target, cell.longestFaultMillis());
   }
 
   private static String section(String title, String html) {
@@ -179,6 +199,11 @@ public final class PromiseTable {
         notes.add(cell.why());
       }
       html += "<sup>" + (notes.indexOf(cell.why()) + 1) + "</sup>";
+    }
+    if (millis(cell) >= 0) {
+      String lead = cell.result().equals(Cell.HELD) ? "for up to" : "longest fault";
+      html +=
+          Html.format("<br><small class=\"quiet\">%s %s</small>", lead, Html.seconds(millis(cell)));
     }
     return Html.format("<span title=\"%s\">", cell.why()) + html + "</span>";
   }

@@ -351,9 +351,16 @@ public record RunRecord(
    * @param result {@link #HELD}, {@link #BROKEN} or {@link #NOT_TESTED}
    * @param why what was tried, what went wrong, or why nothing was tried
    * @param evidence a link from the run's folder; null if it was not tested
+   * @param longestFaultMillis the longest such fault, of those that the promise held across if it
+   *     held; null if there was none, and in records of earlier versions
    */
   public record Cell(
-      String promise, String fault, String result, String why, @Nullable String evidence) {
+      String promise,
+      String fault,
+      String result,
+      String why,
+      @Nullable String evidence,
+      @Nullable Long longestFaultMillis) {
     /** Stands for the times at which no fault was active. */
     public static final String NO_FAULT = "no fault";
 
@@ -365,6 +372,12 @@ public record RunRecord(
 
     /** Neither held nor broken. */
     public static final String NOT_TESTED = "not tested";
+
+    /** A cell without the length of a fault. */
+    public Cell(
+        String promise, String fault, String result, String why, @Nullable String evidence) {
+      this(promise, fault, result, why, evidence, null);
+    }
   }
 
   /** A verdict as tables show it: a workload that did not count is not called valid. */
@@ -446,6 +459,7 @@ public record RunRecord(
    * @param leaseChecks whether its version tested leases with the ordinary TTL
    * @param scenes whether its faults were meant to have scenes
    * @param noScenesWhy why none could be played, or null
+   * @param detection null in a simulation and in records of earlier versions
    */
   public record Setup(
       Map<String, String> options,
@@ -453,7 +467,27 @@ public record RunRecord(
       boolean countingRule,
       boolean leaseChecks,
       boolean scenes,
-      @Nullable String noScenesWhy) {}
+      @Nullable String noScenesWhy,
+      @Nullable Detection detection) {
+    /** Of a run whose cells do not depend on the failure detection. */
+    public Setup(
+        Map<String, String> options,
+        List<String> shapes,
+        boolean countingRule,
+        boolean leaseChecks,
+        boolean scenes,
+        @Nullable String noScenesWhy) {
+      this(options, shapes, countingRule, leaseChecks, scenes, noScenesWhy, null);
+    }
+  }
+
+  /**
+   * What is known of how the peers detect each other's failures.
+   *
+   * @param independent whether there is one peer, or the peers never talk to each other
+   * @param failsOverAfterMillis as the system states it, or null
+   */
+  public record Detection(boolean independent, @Nullable Long failsOverAfterMillis) {}
 
   /**
    * The result of the run.

@@ -34,7 +34,9 @@ final class Aims {
     SplittableRandom random = new SplittableRandom(planned.seed()).split();
     List<Integer> order = Targets.shuffled(cluster.peers(), random);
     return switch (Objects.requireNonNullElse(planned.shape(), Shape.SPACED)) {
-      case SPACED, BRIEF, LONG -> Optional.empty();
+      case SPACED, BRIEF -> Optional.empty();
+      case LONG ->
+          planned.outlasts() ? Optional.of(one(order, cluster.leader(), true)) : Optional.empty();
       case ALL_PEERS -> Optional.of(new Aim(cluster.peers(), 0));
       case SAME_PEER ->
           first

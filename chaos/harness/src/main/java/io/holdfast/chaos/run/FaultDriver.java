@@ -205,6 +205,7 @@ final class FaultDriver implements AutoCloseable {
         Planned planned = series.get(0);
         while (!stage.halted().get()
             && !isTooLate(planned)
+            && !(planned.outlasts() && !omitted.isEmpty())
             && scheduleMillis() < planned.atMillis()) {
           TimeUnit.MILLISECONDS.sleep(planned.atMillis() - scheduleMillis());
         }
@@ -220,7 +221,7 @@ final class FaultDriver implements AutoCloseable {
         }
         boolean first = shared.begun().add(planned.nemesis());
         boolean missed = scheduleMillis() > planned.atMillis() + planned.lastsMillis();
-        if (missed && !first && shared.mayDrop()) {
+        if (missed && !first && !planned.outlasts() && shared.mayDrop()) {
           // Catching up would leave the peers no time to recover.
           dropped.addAndGet(series.size());
         } else {

@@ -17,6 +17,7 @@ import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.plan.Draft;
 import io.holdfast.chaos.plan.FaultPlan;
 import io.holdfast.chaos.plan.FaultPlan.Planned;
+import io.holdfast.chaos.plan.Outlasting;
 import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.plan.Schedule;
 import io.holdfast.chaos.plan.ShapedPlan;
@@ -68,6 +69,7 @@ final class Phases {
   private @Nullable HealthyClients healthy;
   private long healMillis = Long.MAX_VALUE;
   private String digest = "not compared";
+  private boolean isIndependent;
 
   Phases(
       RunSettings settings,
@@ -92,7 +94,10 @@ final class Phases {
     GrantProbe probe = new GrantProbe(environment, recorder, settings.load());
     ServerExits exits = new ServerExits(settings.system()::mayExit, clock::nowMillis, progress);
     // A service may let the old leases end before it grants new ones.
-    LongSupplier limit = () -> Math.max(RECOVERY_MILLIS_MIN, workloads.leaseDeadline().toMillis());
+    LongSupplier limit =
+        () ->
+            Math.max(RECOVERY_MILLIS_MIN, workloads.leaseDeadline().toMillis())
+                + Outlasting.millis(settings).orElse(0L);
     recovery = new Recovery(cluster, probe, exits, clock::nowMillis, limit, progress);
     long wait = FaultDriver.RECOVERY_MILLIS_MAX;
     driver =
@@ -111,6 +116,7 @@ final class Phases {
       startObservers(draft.plan(), sampler);
       injectFaults(draft);
       heal();
+      lookForPeerTraffic();
       drain();
       playScenes(draft.plan());
       clock.endIfStopped();
@@ -214,6 +220,18 @@ final class Phases {
     clock.waitUntil(clock.nowMillis() + SETTLE_MILLIS);
   }
 
+  /** Comes last, because some peers talk to each other only when they have a reason. */
+  private void lookForPeerTraffic() throws InterruptedException {
+    if (settings.peers() > 1
+        && usable.stream().map(Nemesis::name).anyMatch(Outlasting.KINDS::contains)) {
+      try {
+        isIndependent = cluster.hasIndependentPeers();
+      } catch (IOException e) {
+        clock.say("cannot tell whether the peers talk to each other: " + e.getMessage());
+      }
+    }
+  }
+
   private void drain() throws IOException, InterruptedException {
     HealthyClients clients = healthy;
     if (clients != null) {
@@ -265,9 +283,14 @@ final class Phases {
       facts.add(scenes.fact());
     }
     String noScenesWhy = hasFaults ? scenes.noneWhy().orElse(null) : null;
+    var detection =
+        new RunRecord.Detection(
+            isIndependent || settings.peers() == 1,
+            settings.system().failsOverAfter().map(Duration::toMillis).orElse(null));
     return new Course(
         settings,
-        new RunRecord.Setup(settings.options(), shapes, true, true, hasFaults, noScenesWhy),
+        new RunRecord.Setup(
+            settings.options(), shapes, true, true, hasFaults, noScenesWhy, detection),
         startedAt,
         Math.min(healMillis, end),
         end,

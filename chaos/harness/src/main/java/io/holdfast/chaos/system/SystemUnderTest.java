@@ -89,6 +89,14 @@ public interface SystemUnderTest {
     return true;
   }
 
+  /**
+   * How long its peers take to give up a silent one. Some partitions and pauses then last longer.
+   * Without it, they test a replicated service only if the run observes a failover.
+   */
+  default Optional<Duration> failsOverAfter() {
+    return Optional.empty();
+  }
+
   /** False if {@link #status} is always empty. */
   default boolean reportsRoles() {
     return true;

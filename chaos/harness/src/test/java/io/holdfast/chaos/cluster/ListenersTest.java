@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,17 @@ class ListenersTest {
   private static String run(String script) throws IOException {
     Process shell = new ProcessBuilder("sh", "-ec", script).redirectErrorStream(true).start();
     return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+  }
+
+  @Test
+  void scriptListsOnlyThePortsOfTheGivenProcess() throws IOException {
+    assumeTrue(Files.exists(Path.of("/proc/self/stat")), "Linux");
+    try (ServerSocket tcp = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        DatagramSocket udp = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      assertThat(Listeners.portsIn(run(Listeners.localPorts(ProcessHandle.current().pid() + ":0"))))
+          .contains(tcp.getLocalPort(), udp.getLocalPort());
+      assertThat(run(Listeners.localPorts("$$:1 999999999:1"))).isEmpty();
+    }
   }
 
   @Test

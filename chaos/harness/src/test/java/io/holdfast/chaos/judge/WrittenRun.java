@@ -1,5 +1,6 @@
 package io.holdfast.chaos.judge;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.history.Value;
@@ -34,6 +35,7 @@ abstract class WrittenRun {
       List.of(new Fact(RunRecord.COUNTING, "any"), new Fact(RunRecord.EXITS, "none"));
   List<String> storedReasons = List.of();
   String on = "processes";
+  RunRecord.Detection detection;
   List<RunRecord.LeaderChange> leaders = List.of();
 
   /** Ten grants a second. */
@@ -123,6 +125,11 @@ abstract class WrittenRun {
             new RunRecord.Outcome(0, 30_000, 60_000, 0, 0, 0, 0, 0, 0, 0, leaders, "equal", 1L),
             List.of(faults),
             List.of()));
+    if (detection != null) {
+      ObjectNode json = RunFolder.readJson(folder.record(), ObjectNode.class);
+      json.withObject("/setup").putPOJO("detection", detection);
+      RunFolder.writeJson(folder.record(), json);
+    }
     return Assessment.again(folder);
   }
 }

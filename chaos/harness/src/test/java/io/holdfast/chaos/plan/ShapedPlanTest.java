@@ -1,6 +1,7 @@
 package io.holdfast.chaos.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.chaos.descriptor.SystemFile;
 import io.holdfast.chaos.driver.Capability;
@@ -273,6 +274,39 @@ class ShapedPlanTest {
           .filteredOn(it -> spaced.roundOf(it) == 0)
           .map(Planned::nemesis)
           .containsExactlyInAnyOrderElementsOf(kinds);
+    }
+  }
+
+  private void addField(String field) throws IOException {
+    Path file = folder.resolve("toy.json");
+    String text = "{" + field + "," + Files.readString(file).substring(1);
+    system = SystemFile.read(Files.writeString(folder.resolve("more.json"), text));
+  }
+
+  @Test
+  void statedFailoverTimeAddsOneLongerFaultOfEachNamedKind() throws IOException {
+    FaultPlan without = plan(1, 1);
+    addField("\"failsOverAfter\": {\"seconds\": 60}");
+    Draft draft = draft(1, Optional.empty());
+    assertThat(draft.plan().faults()).filteredOn(it -> !it.outlasts()).isEqualTo(without.faults());
+    assertThat(draft.plan().faults())
+        .filteredOn(Planned::outlasts)
+        .allMatch(it -> it.lastsMillis() == 90_000 && draft.roundOf(it) == 0)
+        .map(Planned::nemesis)
+        .containsExactly("pause", "partition");
+    Path file = folder.resolve("schedule.json");
+    RunFolder.writeJson(file, draft.plan());
+    assertThat(FaultPlan.read(file)).isEqualTo(draft.plan());
+    assertThat(plan(1, 1, "spaced").faults()).noneMatch(Planned::outlasts);
+    peers = 1;
+    assertThat(plan(1, 1).faults()).noneMatch(Planned::outlasts);
+  }
+
+  @Test
+  void wrongFailoverTimeIsNamed() {
+    for (String value : List.of("60", "{}", "{\"seconds\": 0}", "{\"ttls\": 1}")) {
+      assertThatThrownBy(() -> addField("\"failsOverAfter\": " + value))
+          .hasMessageContainingAll("failsOverAfter", "seconds");
     }
   }
 
