@@ -71,6 +71,7 @@ final class ProcessLocks implements LockDriver {
   private Runnable onSessionLost = () -> {};
   private boolean polling;
   private volatile boolean crashed;
+  private volatile @Nullable RequestStall stall;
 
   private ProcessLocks(ClientHost host, Setup setup, Executor loop) {
     this.host = host;
@@ -92,7 +93,9 @@ final class ProcessLocks implements LockDriver {
           dialect == null
               ? null
               : Relay.to(
-                  peers, dialect, (peer, to, data) -> reachable.test(peer) && client.passes(peer));
+                  peers,
+                  dialect,
+                  (peer, to, data) -> reachable.test(peer) && client.passes(peer, to, data));
     } catch (IOException e) {
       throw new UncheckedIOException("no loopback port for the relay of " + setup.name(), e);
     }
@@ -102,7 +105,12 @@ final class ProcessLocks implements LockDriver {
     return client;
   }
 
-  private boolean passes(String peer) throws InterruptedException {
+  private boolean passes(String peer, Relay.Direction direction, byte[] data)
+      throws InterruptedException {
+    RequestStall current = stall;
+    if (current != null) {
+      current.pass(direction, data);
+    }
     network.pass();
     host.network().pass();
     host.linkTo(peer).pass();
@@ -136,10 +144,16 @@ final class ProcessLocks implements LockDriver {
 
   @Override
   public CompletableFuture<Optional<Hold>> acquire(LockRequest wanted) {
-    return whenOpen(process -> acquire(process, wanted));
+    return acquire(wanted, result -> {});
   }
 
-  private CompletableFuture<Optional<Hold>> acquire(DriverProcess process, LockRequest wanted) {
+  @Override
+  public CompletableFuture<Optional<Hold>> acquire(LockRequest wanted, LateRelease listener) {
+    return whenOpen(process -> acquire(process, wanted, listener));
+  }
+
+  private CompletableFuture<Optional<Hold>> acquire(
+      DriverProcess process, LockRequest wanted, LateRelease listener) {
     ObjectNode request =
         own("acquire")
             .put("lock", setup.access().lockPrefix() + wanted.lock())
@@ -175,7 +189,8 @@ final class ProcessLocks implements LockDriver {
                   } else if (outcome.equals("granted")) {
                     note(Answers.Call.ACQUIRE, wanted.lock(), answer);
                     long token = answer.path("token").asLong();
-                    RemoteHold hold = new RemoteHold(process, call.id(), wanted.lock(), token);
+                    RemoteHold hold =
+                        new RemoteHold(process, call.id(), wanted.lock(), token, listener);
                     granted(hold, sentNanos, answer, result);
                   } else if (outcome.equals("busy")) {
                     note(Answers.Call.ACQUIRE, wanted.lock(), answer);
@@ -314,6 +329,18 @@ final class ProcessLocks implements LockDriver {
     after(nanos, network::open);
   }
 
+  @Override
+  public boolean canStall() {
+    return relay != null;
+  }
+
+  @Override
+  public Stall stallAfter(int roundTrips, Runnable onStalled) {
+    RequestStall next = new RequestStall(roundTrips, () -> loop.execute(onStalled));
+    stall = next;
+    return next;
+  }
+
   /** Breaks the connections for good, and closes the client once its session must have expired. */
   @Override
   public void crash() {
@@ -352,16 +379,18 @@ final class ProcessLocks implements LockDriver {
     private final long id;
     private final String lock;
     private final long token;
+    private final LateRelease listener;
     private long certainUntilNanos = System.nanoTime();
     private boolean lost;
     private boolean retained;
     private @Nullable CompletableFuture<Void> released;
 
-    RemoteHold(DriverProcess process, long id, String lock, long token) {
+    RemoteHold(DriverProcess process, long id, String lock, long token, LateRelease listener) {
       this.process = process;
       this.id = id;
       this.lock = lock;
       this.token = token;
+      this.listener = listener;
     }
 
     void extend(long askedNanos, JsonNode answer) {
@@ -408,8 +437,16 @@ final class ProcessLocks implements LockDriver {
       return lost || released != null ? 0 : Math.max(0, certainUntilNanos - System.nanoTime());
     }
 
+    /** Many libraries return normally from the release of a lease that has expired. */
     @Override
     public CompletableFuture<Void> release() {
+      if (released == null && setup.leases() && remainingNanos() == 0) {
+        abandon();
+      }
+      return sendRelease();
+    }
+
+    private CompletableFuture<Void> sendRelease() {
       if (released == null) {
         holds.remove(id, this);
         released =
@@ -424,8 +461,12 @@ final class ProcessLocks implements LockDriver {
     /** A later release fails, or the history would say that the lock was held until then. */
     @Override
     public void abandon() {
+      // A release for a killed process is sent nowhere.
+      if (released == null && process.isAlive()) {
+        listener.sent(sendRelease());
+      }
       OutcomeException late = unknown("lease-lost", "the hold was given up before its release");
-      released = release().thenCompose(done -> CompletableFuture.failedFuture(late));
+      released = sendRelease().thenCompose(done -> CompletableFuture.failedFuture(late));
     }
 
     @Override

@@ -15,6 +15,13 @@ public interface LockDriver {
   /** Acquires a lock. The result is empty if the lock was certainly not granted in time. */
   CompletableFuture<Optional<Hold>> acquire(LockRequest request);
 
+  /**
+   * The same. A driver that sends a release for an abandoned grant reports that to the listener.
+   */
+  default CompletableFuture<Optional<Hold>> acquire(LockRequest request, LateRelease listener) {
+    return acquire(request);
+  }
+
   /** Reads who holds a lock. Needs {@link Capability#READS}. */
   default CompletableFuture<Reading> read(String lock) {
     throw new UnsupportedOperationException("this driver declares READS but has no read()");
@@ -38,6 +45,21 @@ public interface LockDriver {
         "this driver declares CLIENT_FAULTS but has no crash()");
   }
 
+  /** Whether the client has {@link #stallAfter}. */
+  default boolean canStall() {
+    return false;
+  }
+
+  /**
+   * Lets this many further round trips pass, and then holds the client's requests back until the
+   * stall is ended. A client has one stall at a time.
+   *
+   * @param onStalled runs on the client's executor when the first request is held back
+   */
+  default Stall stallAfter(int roundTrips, Runnable onStalled) {
+    throw new UnsupportedOperationException("this driver cannot stall inside a call");
+  }
+
   /** Registers a listener for sessions that end although the client did not close them. */
   default void onSessionLost(Runnable listener) {}
 
@@ -48,6 +70,22 @@ public interface LockDriver {
 
   /** Closes the client and its session. */
   CompletableFuture<Void> close();
+
+  /** A stall of a client, which may not have begun yet. */
+  interface Stall {
+    /** Whether the client has sent anything since {@link #stallAfter}. */
+    boolean sawRequest();
+
+    /** Delivers the requests that were held back, and holds no more. May be repeated. */
+    void end();
+  }
+
+  /** Listens for the release of a hold that is no longer certain. */
+  @FunctionalInterface
+  interface LateRelease {
+    /** Called on the client's executor when that release is sent. */
+    void sent(CompletableFuture<Void> result);
+  }
 
   /** A granted lock, as its client sees it. */
   interface Hold {

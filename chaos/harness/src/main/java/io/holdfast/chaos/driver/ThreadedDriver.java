@@ -28,8 +28,16 @@ final class ThreadedDriver implements LockDriver {
 
   @Override
   public CompletableFuture<Optional<Hold>> acquire(LockRequest request) {
+    return acquire(request, result -> {});
+  }
+
+  @Override
+  public CompletableFuture<Optional<Hold>> acquire(LockRequest request, LateRelease listener) {
     return submit(
-        () -> connected().acquire(request).map(hold -> new ThreadedHold(request.lock(), hold)));
+        () ->
+            connected()
+                .acquire(request)
+                .map(hold -> new ThreadedHold(request.lock(), hold, listener)));
   }
 
   @Override
@@ -103,10 +111,12 @@ final class ThreadedDriver implements LockDriver {
   private final class ThreadedHold implements Hold {
     private final String lock;
     private final BlockingLockDriver.Hold hold;
+    private final LateRelease listener;
 
-    ThreadedHold(String lock, BlockingLockDriver.Hold hold) {
+    ThreadedHold(String lock, BlockingLockDriver.Hold hold, LateRelease listener) {
       this.lock = lock;
       this.hold = hold;
+      this.listener = listener;
     }
 
     @Override
@@ -136,7 +146,7 @@ final class ThreadedDriver implements LockDriver {
 
     @Override
     public void abandon() {
-      var unused = release();
+      listener.sent(release());
     }
   }
 }

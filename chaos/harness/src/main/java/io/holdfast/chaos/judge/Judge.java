@@ -2,7 +2,9 @@ package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.history.LockMark;
 import io.holdfast.chaos.history.Suspension;
+import io.holdfast.chaos.history.UnplayedScene;
 import io.holdfast.chaos.hold.HoldKind;
 import io.holdfast.chaos.hold.SceneEvidence;
 import io.holdfast.chaos.hold.Scenes;
@@ -97,6 +99,8 @@ final class Judge {
       lack.ifPresent(why -> lacks.add(workload.name() + ": " + why));
       lack.ifPresent(why -> untested.add(new Fact("workload " + workload.name(), why)));
     }
+    UnplayedScene.in(run.history())
+        .forEach(it -> untested.add(new Fact(UnplayedScene.PREFIX + it.name(), it.why())));
     return new Check.Result(judged, lacks, it -> it.with(it.outcome(), it.faults(), untested));
   }
 
@@ -171,7 +175,9 @@ final class Judge {
         .flatMap(first -> workload.missingEvidence(part(workload.prefix(), first).history()));
   }
 
-  /** The keys of a judgement, with all marks but those of other workloads' stores. */
+  /**
+   * The keys of a judgement, with all marks but those of other locks and other workloads' stores.
+   */
   private HistoryPart part(String prefix, Judgement judgement) {
     String start = prefix + judgement.keys();
     return part(prefix, key -> key.startsWith(start) && !capped.contains(key));
@@ -179,7 +185,10 @@ final class Judge {
 
   private HistoryPart part(String prefix, Predicate<String> keys) {
     Predicate<Mark> keeps =
-        mark -> !mark.process().equals(STORE) || mark.function().startsWith(prefix);
+        mark ->
+            LockMark.includes(mark)
+                ? keys.test(mark.process())
+                : !mark.process().equals(STORE) || mark.function().startsWith(prefix);
     return new HistoryPart(whole, keys, keeps);
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.report;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.history.UnplayedScene;
 import io.holdfast.pages.Html;
 import io.holdfast.pages.JunitXml;
 import java.nio.file.Path;
@@ -150,7 +151,10 @@ public record Night(
       record.settings().faults().forEach(name -> own.add("fault " + name));
       record.settings().workloads().forEach(name -> own.add("workload " + name));
       for (Fact fact : record.notTested()) {
-        untested.put(fact.name(), fact.value());
+        if (!isScene(fact)
+            || records(attempts).stream().noneMatch(it -> playsScenesOf(it, record))) {
+          untested.put(fact.name(), fact.value());
+        }
         own.remove(fact.name());
       }
       tested.addAll(own);
@@ -165,6 +169,17 @@ public record Night(
     skipped.removeIf(it -> tested.contains(it.name()));
     untested.forEach((name, why) -> skipped.add(new Fact(name, why)));
     return new Night(system, List.copyOf(attempts), skipped, running);
+  }
+
+  private static boolean isScene(Fact untested) {
+    return untested.name().startsWith(UnplayedScene.PREFIX);
+  }
+
+  /** Whether a run played every scene of the other's workloads. */
+  private static boolean playsScenesOf(RunRecord run, RunRecord other) {
+    return run.fact(RunRecord.STOPPED).isEmpty()
+        && run.settings().workloads().containsAll(other.settings().workloads())
+        && run.notTested().stream().noneMatch(Night::isScene);
   }
 
   private static List<RunRecord> records(List<Attempt> attempts) {

@@ -12,7 +12,12 @@ import java.util.concurrent.Executor;
 record LoopDriver(LockDriver driver, Executor loop) implements LockDriver {
   @Override
   public CompletableFuture<Optional<Hold>> acquire(LockRequest request) {
-    return onLoop(driver.acquire(request), loop)
+    return acquire(request, result -> {});
+  }
+
+  @Override
+  public CompletableFuture<Optional<Hold>> acquire(LockRequest request, LateRelease listener) {
+    return onLoop(driver.acquire(request, result -> listener.sent(onLoop(result, loop))), loop)
         .thenApply(granted -> granted.map(hold -> new LoopHold(hold, loop)));
   }
 
@@ -24,6 +29,16 @@ record LoopDriver(LockDriver driver, Executor loop) implements LockDriver {
   @Override
   public void pause(long nanos) {
     driver.pause(nanos);
+  }
+
+  @Override
+  public boolean canStall() {
+    return driver.canStall();
+  }
+
+  @Override
+  public Stall stallAfter(int roundTrips, Runnable onStalled) {
+    return driver.stallAfter(roundTrips, onStalled);
   }
 
   @Override

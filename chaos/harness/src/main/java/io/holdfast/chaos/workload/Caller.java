@@ -6,9 +6,13 @@ import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockDriver.Hold;
 import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.driver.OutcomeException;
+import io.holdfast.chaos.history.LockMark;
 import io.holdfast.chaos.history.OpenOperation;
 import io.holdfast.chaos.history.Outcomes;
 import io.holdfast.chaos.history.Value;
+import io.holdfast.pages.Html;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +34,15 @@ public final class Caller {
   private final WorkloadContext context;
   private final LockDriver driver;
   private final boolean judgedByLeases;
+
+  /** The locks of the late releases that are in flight. */
+  private final List<String> releasing = new ArrayList<>();
+
+  private long lateReleases;
+
+  /** The end of the lease that was recorded last. */
+  private long claimedUntilNanos;
+
   private long process;
   private long unknown;
 
@@ -109,8 +122,9 @@ public final class Caller {
             .answeredBy(context.peerOf(driver.answers(), Call.ACQUIRE, wish.lock()));
     long invokedNanos = context.environment().nowNanos();
     context.leases().refusals().asked(wish.lock(), invokedNanos, wish.timeout().toNanos());
+    boolean isReleasing = releasing.contains(wish.lock());
     return driver
-        .acquire(sent)
+        .acquire(sent, result -> markLateRelease(asking, wish.lock(), result))
         .handle(
             (hold, failure) -> {
               if (failure != null) {
@@ -118,7 +132,7 @@ public final class Caller {
                 return Optional.empty();
               }
               if (hold.isEmpty()) {
-                refused(open, wish);
+                refused(open, wish, isReleasing);
                 return Optional.empty();
               }
               long token =
@@ -146,8 +160,36 @@ public final class Caller {
         && !context.has(Capability.TOKENS);
   }
 
-  private static void refused(OpenOperation open, LockRequest wish) {
-    if (wish.timeout().isZero()) {
+  private void markLateRelease(long holder, String lock, CompletableFuture<Void> result) {
+    String who = "process " + holder;
+    lateReleases++;
+    releasing.add(lock);
+    LockMark.LATE_RELEASE.record(
+        context.recorder(), lock, who + " called release after it had lost the lock");
+    var unused =
+        result.whenComplete(
+            (done, failure) -> {
+              releasing.remove(lock);
+              String ending =
+                  failure == null ? "returned" : "failed with " + Outcomes.failure(failure).error();
+              LockMark.LATE_RELEASE_RESULT.record(
+                  context.recorder(), lock, who + "'s late release " + ending);
+            });
+  }
+
+  /** Pauses the client of this hold, and marks that in the history. */
+  public void pause(Held held, long nanos) {
+    String time = Html.seconds(nanos / NANOS_PER_MILLI);
+    LockMark.PAUSED.record(
+        context.recorder(),
+        held.wish().lock(),
+        "process " + held.process() + " was paused for " + time);
+    driver.pause(nanos);
+  }
+
+  /** A library may refuse a lock that it is still releasing, which shows no other holder. */
+  private static void refused(OpenOperation open, LockRequest wish, boolean isReleasing) {
+    if (wish.timeout().isZero() && !isReleasing) {
       open.fail();
     } else {
       open.fail("NotInTime");
@@ -198,6 +240,9 @@ public final class Caller {
     long now = context.environment().nowNanos();
     long remainingNanos = hold.remainingNanos();
     context.leases().note(remainingNanos);
+    if (remainingNanos > 0) {
+      claimedUntilNanos = now + remainingNanos;
+    }
     return remainingNanos <= 0 ? 0 : (now - sinceNanos + remainingNanos) / NANOS_PER_MILLI;
   }
 
@@ -223,12 +268,22 @@ public final class Caller {
     return true;
   }
 
-  /** A lost hold needs no release; its client goes on as a new process. */
+  /**
+   * A lost hold is abandoned, and its client goes on as a new process. If the driver then sends a
+   * release within the recorded lease, the model must know that the hold may end early.
+   */
   public CompletableFuture<Void> giveBack(Held held) {
     if (held.hold().remainingNanos() > 0) {
       return release(held);
     }
+    long earlier = lateReleases;
     held.hold().abandon();
+    if (lateReleases > earlier && context.environment().nowNanos() < claimedUntilNanos) {
+      context
+          .recorder()
+          .invoke(held.process(), "release", held.hold().lock(), given(held))
+          .info("lease-lost");
+    }
     becomeAnother();
     return CompletableFuture.completedFuture(null);
   }

@@ -136,7 +136,7 @@ public record ExclusiveWorkload(String name, String description, Manner manner)
         long ttlNanos = context.leases().granted(asked).toNanos();
         if (drawn < manner.pauses()) {
           long nanos = context.leases().freedAfter(asked).toNanos() + random.nextLong(ttlNanos / 2);
-          caller.driver().pause(nanos);
+          caller.pause(held, nanos);
           return pause(nanos + NANOS_PER_MILLI).thenCompose(over -> caller.giveBack(held));
         }
         drawn -= manner.pauses();

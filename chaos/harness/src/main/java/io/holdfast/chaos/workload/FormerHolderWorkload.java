@@ -5,7 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.LockRequest;
+import io.holdfast.chaos.history.UnplayedScene;
 import io.holdfast.chaos.workload.Caller.Held;
+import io.holdfast.chaos.workload.StalledCall.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +20,7 @@ import java.util.stream.IntStream;
 /**
  * Leases that end without a release, and must stay ended. Paused holders return in each {@link
  * Scene} in turn. Meanwhile other holders crash, so that every restart of the service meets a lease
- * that is about to expire and one that just has.
+ * that is about to expire and one that just has. Still others are in a {@link StalledCall}.
  */
 record FormerHolderWorkload() implements Workload {
   private static final Duration TTL_MAX = Duration.ofSeconds(2);
@@ -46,7 +48,7 @@ record FormerHolderWorkload() implements Workload {
 
   @Override
   public String description() {
-    return "Clients release or renew after their lease has ended, or never return: the lease stays"
+    return "Clients stall until their lease has ended and then go on, or never return: the lease stays"
         + " ended, and the next holder keeps the lock.";
   }
 
@@ -75,6 +77,12 @@ record FormerHolderWorkload() implements Workload {
     return new Endings(context);
   }
 
+  /** The TTL of clients whose leases are meant to expire. */
+  static Duration shortTtl(WorkloadContext context) {
+    Duration asked = context.load().sessionTtl();
+    return asked.compareTo(TTL_MAX) > 0 ? TTL_MAX : asked;
+  }
+
   private final class Endings extends Loops implements Running {
     private final Duration ttl;
     private final List<Scene> scenes;
@@ -82,6 +90,8 @@ record FormerHolderWorkload() implements Workload {
     private final List<String> locks = new ArrayList<>();
     private final List<String> orphans;
     private final Caller observer;
+    private final List<StalledCall> stalls;
+    private boolean hasReturnedAfterOthers;
     private int played;
     private int crashes;
 
@@ -90,12 +100,10 @@ record FormerHolderWorkload() implements Workload {
 
     Endings(WorkloadContext context) {
       super(context, name());
-      Duration asked = context.load().sessionTtl();
-      this.ttl = asked.compareTo(TTL_MAX) > 0 ? TTL_MAX : asked;
+      this.ttl = shortTtl(context);
       this.scenes =
           Arrays.stream(Scene.values())
               .filter(scene -> scene != Scene.RENEWAL_AFTER_READS || context.canRead())
-              .filter(scene -> scene != Scene.RENEWAL_AFTER_OTHERS || hasTokens())
               .toList();
       for (int number = 0; number < STAGES; number++) {
         repeat(new Stage(number)::round, OPERATIONS_PER_ROUND);
@@ -103,10 +111,8 @@ record FormerHolderWorkload() implements Workload {
       this.orphans = IntStream.range(0, ORPHANS).mapToObj(it -> lock("crashed." + it)).toList();
       this.observer = caller("observer");
       repeat(this::orphan, OPERATIONS_PER_ROUND);
-    }
-
-    private boolean hasTokens() {
-      return context.has(Capability.TOKENS);
+      this.stalls =
+          StalledCall.start(this, observer.driver(), Kind.TAKEOVER, Kind.RENEWAL, Kind.RELEASE);
     }
 
     private long leaseNanos() {
@@ -156,9 +162,15 @@ record FormerHolderWorkload() implements Workload {
 
     @Override
     public CompletableFuture<Void> finish() {
+      if (!hasReturnedAfterOthers) {
+        String why =
+            "no paused holder returned after another client had held and released its lock";
+        new UnplayedScene("revived hold", why).record(context.recorder());
+      }
       return new FinalAcquires(this)
           .all(observer, locks)
-          .thenCompose(done -> Caller.closeAll(callers.stream()));
+          .thenCompose(
+              done -> allOf(Caller.closeAll(callers.stream()), StalledCall.finish(stalls)));
     }
 
     /** One lock, the client that loses it, and two that race for it when it expires. */
@@ -169,7 +181,6 @@ record FormerHolderWorkload() implements Workload {
       private final Caller second;
       private long pausedAtNanos;
       private boolean isTakenOver;
-      private final List<Held> successors = new ArrayList<>();
 
       Stage(int number) {
         this.lock = lock("paused." + number);
@@ -193,10 +204,11 @@ record FormerHolderWorkload() implements Workload {
             Math.max(takeoverNanos, freedNanos()) + (meetsHolder ? 1 : 2) * lookNanos();
         int looks = scene == Scene.RELEASE_WHILE_HELD ? 0 : LOOKS_PER_TTL / 2;
         held.hold().retain();
-        former.driver().pause(pauseNanos);
+        former.pause(held, pauseNanos);
         // The release of an expired hold is not awaited, so it gets time to take effect.
         CompletableFuture<Void> gone =
             pause(pauseNanos)
+                .thenRun(() -> hasReturnedAfterOthers |= isTakenOver && !meetsHolder)
                 .thenCompose(back -> linger(held, looks))
                 .thenCompose(released -> pause(2 * lookNanos()));
         if (scene == Scene.RENEWAL_AFTER_READS) {
@@ -209,13 +221,6 @@ record FormerHolderWorkload() implements Workload {
 
       /** Records each claim of the former holder, and then gives its hold back. */
       private CompletableFuture<Void> linger(Held held, int looks) {
-        if (!hasTokens()
-            && isTakenOver
-            && successors.stream().noneMatch(it -> it.hold().remainingNanos() > 0)) {
-          // Without tokens, a renewal that takes a free lock again breaks no promise.
-          former.becomeAnother();
-          return held.hold().release().exceptionally(lost -> null);
-        }
         boolean lostJustNow = held.hold().remainingNanos() > 0 && !former.certify(held);
         return looks == 0 || lostJustNow
             ? former.giveBack(held)
@@ -244,14 +249,12 @@ record FormerHolderWorkload() implements Workload {
           long seenNanos = context.environment().nowNanos() - pausedAtNanos;
           takeoverNanos = Math.min(seenNanos, freedNanos() + 2 * leaseNanos());
         }
-        successors.add(held);
         return hold(successor, held, until);
       }
 
       private CompletableFuture<Void> hold(
           Caller successor, Held held, CompletableFuture<Void> until) {
         if (until.isDone() || !successor.certify(held)) {
-          successors.remove(held);
           return successor.giveBack(held);
         }
         return pause(lookNanos()).thenCompose(over -> hold(successor, held, until));

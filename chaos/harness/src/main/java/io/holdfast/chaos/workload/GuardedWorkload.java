@@ -111,7 +111,7 @@ record GuardedWorkload(String name, String description, boolean counts, boolean 
         Leases leases = context.leases();
         thinkNanos +=
             leases.freedAfter(ttl).toNanos() + random.nextLong(leases.granted(ttl).toNanos());
-        caller.driver().pause(thinkNanos);
+        caller.pause(held, thinkNanos);
       }
       return pause(thinkNanos)
           .thenCompose(

@@ -54,6 +54,7 @@ record RaceWorkload() implements Workload {
   private final class Races extends Loops implements Running {
     private final List<Caller> callers = new ArrayList<>();
     private final Set<String> idle = new LinkedHashSet<>();
+    private final List<StalledCall> stalls;
     private long rounds;
     private long reuses;
 
@@ -64,6 +65,7 @@ record RaceWorkload() implements Workload {
         callers.add(new Caller(context, context.newDriver("client-" + number, load.sessionTtl())));
       }
       repeat(this::round, (2.0 * callers.size() + 1) / load.clients());
+      this.stalls = StalledCall.start(this, callers.get(0).driver(), StalledCall.Kind.ACQUIRE);
     }
 
     /** Idle lock n has every 2^(n+1)th reuse, as the marks of a ruler. */
@@ -101,7 +103,10 @@ record RaceWorkload() implements Workload {
     public CompletableFuture<Void> finish() {
       return new FinalAcquires(this)
           .all(callers.get(0), List.copyOf(idle))
-          .thenCompose(done -> Caller.closeAll(callers.stream()));
+          .thenCompose(
+              done ->
+                  CompletableFuture.allOf(
+                      Caller.closeAll(callers.stream()), StalledCall.finish(stalls)));
     }
   }
 }

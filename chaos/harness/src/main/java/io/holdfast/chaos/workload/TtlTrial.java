@@ -77,7 +77,7 @@ final class TtlTrial {
                 return completedFuture(new NotGranted());
               }
               if (paused) {
-                holder.driver().pause(nanos);
+                holder.pause(held.get(), nanos);
               }
               return contend(held.get().wish().lock(), nanos)
                   .whenComplete((result, failure) -> close(holder.giveBack(held.get())));
