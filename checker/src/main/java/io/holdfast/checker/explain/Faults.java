@@ -108,7 +108,12 @@ public final class Faults {
 
   /** The spans of all marks, in the order of their beginnings. */
   public static List<Span> spans(History history) {
-    return new Faults(history.marks()).spans;
+    return spans(history.marks());
+  }
+
+  /** The same for some of its marks. */
+  public static List<Span> spans(List<Mark> marks) {
+    return new Faults(marks).spans;
   }
 
   private void add(Mark mark) {
@@ -208,18 +213,7 @@ public final class Faults {
                 + (active.size() > NAMED_MAX
                     ? "; and " + (active.size() - NAMED_MAX) + " more"
                     : "");
-    List<Evidence.Moment> steps = new ArrayList<>(why.steps());
-    steps.add(0, new Evidence.Moment(-1, text, text + "."));
-    return new Evidence.Counterexample(
-        why.violation(),
-        why.summary(),
-        List.copyOf(steps),
-        why.decisive(),
-        why.minimal(),
-        why.minimalProven(),
-        why.prefix(),
-        why.refusals(),
-        why.inferred());
+    return why.beginningWith(new Evidence.Moment(-1, text, text + "."));
   }
 
   private static boolean overlaps(Span span, History history, int id) {

@@ -6,6 +6,7 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.model.FencedLock;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.search.PartitionSearch;
@@ -216,7 +217,8 @@ public final class LockExplanation<S> {
   }
 
   private String tokenText(int hold) {
-    return hold < 0 || holds.token(hold) == LockValue.NONE
+    boolean isHidden = model instanceof FencedLock lock && !lock.showsTokens();
+    return isHidden || hold < 0 || holds.token(hold) == LockValue.NONE
         ? ""
         : " with token " + holds.token(hold);
   }

@@ -143,11 +143,17 @@ public final class FencedLock extends BuiltIn<FencedLock.State>
 
   private final LockRules rules;
   private final boolean reentrant;
+  private final LockWording wording;
 
   private FencedLock(String name, LockRules rules, boolean reentrant) {
+    this(name, rules, reentrant, LockWording.AS_RECORDED);
+  }
+
+  private FencedLock(String name, LockRules rules, boolean reentrant, LockWording wording) {
     super(name, declare(rules));
     this.rules = rules;
     this.reentrant = reentrant;
+    this.wording = wording;
   }
 
   private static Vocabulary declare(LockRules rules) {
@@ -194,6 +200,16 @@ public final class FencedLock extends BuiltIn<FencedLock.State>
           "lease tolerance " + tolerance + "; expected a number from 0 to 1");
     }
     return new FencedLock("leased-lock", new LockRules(true, false, true, tolerance), false);
+  }
+
+  /** The same lock in other words. */
+  public FencedLock worded(LockWording other) {
+    return new FencedLock(name(), rules, reentrant, other);
+  }
+
+  /** Whether an explanation may name tokens. */
+  public boolean showsTokens() {
+    return wording.showsTokens();
   }
 
   /** The form of a {@linkplain #leased leased} lock in which the process identifies a hold. */
@@ -264,6 +280,9 @@ public final class FencedLock extends BuiltIn<FencedLock.State>
       boolean follows = rules.dense() && state.most() < Long.MAX_VALUE;
       long most = follows ? state.most() + 1 : Long.MAX_VALUE;
       return Step.to(held(state, operation, state.last() + 1, most));
+    }
+    if (token <= state.last() && !showsTokens()) {
+      return Step.refused(Violation.DOUBLE_GRANT, () -> "a later grant had already taken effect");
     }
     if (token <= state.last()) {
       boolean same = token == state.last();
@@ -458,40 +477,11 @@ public final class FencedLock extends BuiltIn<FencedLock.State>
 
   @Override
   public String describe(Operation operation) {
-    long input = tokenOf(operation.input());
-    String asked =
-        operation.function()
-            + (input == NONE || operation.function().contains("cquire")
-                ? ""
-                : " of token " + input);
-    if (operation.outcome() != Outcome.OK) {
-      return asked + Texts.ending(operation);
-    }
-    long output = tokenOf(operation.output());
-    return switch (operation.function()) {
-      case "read" -> {
-        long owner = fields(operation.output()).owner();
-        yield output == NONE
-            ? asked
-            : output == 0
-                ? "read found the lock free"
-                : "read found token " + output + (owner == NONE ? "" : " of process " + owner);
-      }
-      case "acquire", "tryAcquire" -> output == NONE ? asked : asked + " got token " + output;
-      default -> asked;
-    };
+    return wording.describe(operation);
   }
 
   @Override
   public String describeState(State state) {
-    if (!state.held()) {
-      return state.last() == 0
-          ? "the lock is free"
-          : "the lock is free after token " + state.last();
-    }
-    return "process "
-        + state.holder()
-        + " holds the lock with "
-        + (state.isKnown() ? "token " + state.last() : "a token of at least " + state.last());
+    return wording.describe(state);
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.holdfast.checker.explain.Faults;
 import io.holdfast.checker.explain.Narrator;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.Mark;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -309,6 +311,28 @@ public final class HtmlReport {
     writeRow(json, texts.keySet().toArray());
   }
 
+  /** A span, and the key with which it is drawn; empty for all keys. */
+  private record Band(Faults.Span span, String key) {
+    long distanceNanos(long nanos) {
+      return Math.max(span.fromNanos(), nanos) - Math.min(span.toNanos(), nanos);
+    }
+  }
+
+  /** A mark whose process is named like a key belongs to that key. */
+  private List<Band> bands() {
+    Set<String> keys = Set.copyOf(history.keys());
+    Map<String, List<Mark>> byKey =
+        history.marks().stream()
+            .collect(
+                Collectors.groupingBy(
+                    it -> keys.contains(it.process()) ? it.process() : "",
+                    LinkedHashMap::new,
+                    Collectors.toList()));
+    return byKey.keySet().stream()
+        .flatMap(key -> Faults.spans(byKey.get(key)).stream().map(it -> new Band(it, key)))
+        .toList();
+  }
+
   /** If there are too many, those nearest to the first violation. */
   private void writeBands(JsonGenerator json, List<PartitionVerdict> partitions)
       throws IOException {
@@ -316,21 +340,23 @@ public final class HtmlReport {
         !partitions.isEmpty() && partitions.get(0).evidence() instanceof Evidence.Counterexample why
             ? history.invokedNanos(why.accused())
             : originNanos;
-    List<Faults.Span> nearest =
-        Faults.spans(history).stream()
-            .sorted(
-                Comparator.comparingLong(
-                    it -> Math.max(it.fromNanos(), focus) - Math.min(it.toNanos(), focus)))
+    List<Band> nearest =
+        bands().stream()
+            .sorted(Comparator.comparingLong(it -> it.distanceNanos(focus)))
             .limit(MARKS_MAX)
-            .sorted(Comparator.comparingLong(Faults.Span::fromNanos))
+            .sorted(Comparator.comparingLong(it -> it.span().fromNanos()))
             .toList();
     json.writeArrayFieldStart("bands");
-    for (Faults.Span span : nearest) {
-      writeRow(
-          json,
-          span.fromNanos() - originNanos,
-          span.toNanos() == Faults.NEVER ? null : span.toNanos() - originNanos,
-          shorten(span.label()));
+    for (Band band : nearest) {
+      Faults.Span span = band.span();
+      json.writeStartArray();
+      json.writeNumber(span.fromNanos() - originNanos);
+      json.writePOJO(span.toNanos() == Faults.NEVER ? null : span.toNanos() - originNanos);
+      json.writeString(shorten(span.label()));
+      if (!band.key().isEmpty()) {
+        json.writeString(shorten(band.key()));
+      }
+      json.writeEndArray();
     }
     json.writeEndArray();
   }

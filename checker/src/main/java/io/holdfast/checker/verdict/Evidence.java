@@ -2,6 +2,7 @@ package io.holdfast.checker.verdict;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The reasons for a partition's verdict. Operations are named by their ids in the history. */
 public sealed interface Evidence {
@@ -73,6 +74,13 @@ public sealed interface Evidence {
     public Counterexample after(GoodPrefix other, List<Refusal> reasons) {
       return new Counterexample(
           violation, summary, steps, decisive, minimal, minimalProven, other, reasons, inferred);
+    }
+
+    /** The same explanation, with one more step before the others. */
+    public Counterexample beginningWith(Moment first) {
+      List<Moment> all = Stream.concat(Stream.of(first), steps.stream()).toList();
+      return new Counterexample(
+          violation, summary, all, decisive, minimal, minimalProven, prefix, refusals, inferred);
     }
 
     /** Id of the operation that cannot be. */

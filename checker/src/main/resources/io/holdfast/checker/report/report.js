@@ -44,9 +44,9 @@ for (const [id, error, fields] of data.details) {
 }
 const formatMoment = momentFormat(operations.flatMap((o) => [o.invoked, o.returned ?? o.invoked]), data.timed);
 const end = data.plots.slice * data.plots.ok.length;
-const bands = data.bands.map(([from, to, name]) => ({ from, to: to ?? Math.max(from, end), name }));
+const bands = data.bands.map(([from, to, name, key]) => ({ from, to: to ?? Math.max(from, end), name, key }));
 const timeline = new Timeline(document.getElementById("timeline"), data.timed, showDetails);
-const plots = new Plots(data.plots, bands, data.timed);
+const plots = new Plots(data.plots, bands.filter((band) => !band.key), data.timed);
 let current = null;
 
 function showDetails(o) {
@@ -235,7 +235,8 @@ function select(partition) {
   document.getElementById("key-select").value = String(data.partitions.indexOf(partition));
   const whole = data.partitionCount === 1;
   const shown = operations.filter((o) => whole || o.key === partition.key);
-  timeline.show(shown, contradicting(partition), partition.order || [], partition.story && accused(partition), bands);
+  const own = bands.filter((band) => whole || !band.key || band.key === partition.key);
+  timeline.show(shown, contradicting(partition), partition.order || [], partition.story && accused(partition), own);
   writeWhy(partition);
   writeEvidence(partition);
   showDetails(null);
