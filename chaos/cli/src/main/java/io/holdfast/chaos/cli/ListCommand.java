@@ -114,7 +114,9 @@ final class ListCommand implements Callable<Integer> {
         continue;
       }
       String expected = workload.mustHold() ? "" : " (expected to be invalid)";
-      print.printf("%-18s %s%s%n", workload.name(), workload.description(), expected);
+      print.printf(
+          "%-18s %s%s%n",
+          workload.name(), workload.description(system.driver().capabilities()), expected);
     }
   }
 

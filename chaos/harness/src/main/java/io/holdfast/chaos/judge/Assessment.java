@@ -88,7 +88,9 @@ public final class Assessment {
     }
     RunFolder.writeJson(folder.record(), record);
     Map<String, String> descriptions = new HashMap<>();
-    subject.workloadsOf(record).forEach(it -> descriptions.put(it.name(), it.description()));
+    subject
+        .workloadsOf(record)
+        .forEach(it -> descriptions.put(it.name(), it.description(subject.capabilities())));
     RunPage.write(folder, record, history, descriptions);
     return record;
   }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.report.RunRecord.Call;
+import io.holdfast.chaos.report.RunRecord.Event;
 import io.holdfast.chaos.report.RunRecord.Violation;
 import io.holdfast.checker.explain.Narrator;
 import io.holdfast.checker.history.History;
@@ -84,7 +85,11 @@ final class Counterexamples {
                 why.violation().title(),
                 why.summary(),
                 operations(why).mapToObj(call).toList(),
-                Arrays.stream(decisivePair(why)).mapToObj(call).toList()));
+                Arrays.stream(decisivePair(why)).mapToObj(call).toList(),
+                new LockStory(history)
+                    .marks(why).stream()
+                        .map(it -> new Event(it.function(), it.detail(), it.timeNanos() / 1e6))
+                        .toList()));
       }
     }
     return violations;

@@ -101,12 +101,14 @@ final class Failovers {
     Span active = activeTime(fault);
     Optional<String> uncovered = uncoveredWhy(fault, single);
     Set<String> notes = new LinkedHashSet<>();
-    uncovered.ifPresent(why -> notes.add("only counted: " + why));
+    // A lease that nobody renews ends by itself, whatever the fault does.
+    boolean countsLeases = log.terms() != null || log.leases().stream().anyMatch(Lease::wasRenewed);
+    uncovered.filter(why -> countsLeases).ifPresent(why -> notes.add("only counted: " + why));
     int held = 0;
     int lost = 0;
     int blamed = 0;
     for (Lease lease : log.leases()) {
-      if (!lease.held().overlaps(active)) {
+      if (!countsLeases || !lease.held().overlaps(active)) {
         continue;
       }
       boolean isLost = lease.lost() && lease.unrenewed().overlaps(active);

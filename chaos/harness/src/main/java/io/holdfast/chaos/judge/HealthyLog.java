@@ -40,8 +40,15 @@ public record HealthyLog(
 
   /**
    * @param held from the grant to the loss, or to the end of the run
+   * @param renewed whether its client ever extended it; null in runs of earlier versions
    */
-  public record Lease(String lock, long ttlMillis, Span held, boolean lost) {
+  public record Lease(
+      String lock, long ttlMillis, Span held, boolean lost, @Nullable Boolean renewed) {
+    /** In an earlier run, only a lease that outlasted its TTL shows a renewal. */
+    boolean wasRenewed() {
+      return renewed == null ? held.millis() > ttlMillis + ttlMillis / 10 : renewed;
+    }
+
     /** For a lost lease: the time in which no renewal was acknowledged. */
     public Span unrenewed() {
       return new Span(Math.max(held.fromMillis(), held.toMillis() - ttlMillis), held.toMillis());

@@ -13,14 +13,18 @@ import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
+import io.holdfast.chaos.workload.Caller;
 import io.holdfast.chaos.workload.ChosenTtl;
 import io.holdfast.chaos.workload.Judgement;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
+import io.holdfast.checker.explain.Narrator;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Mark;
+import io.holdfast.checker.model.FencedLock;
+import io.holdfast.checker.model.LockWording;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.report.HtmlReport;
@@ -225,7 +229,7 @@ final class Judge {
         return note(history, verdict, wrong.isEmpty() ? Set.copyOf(history.keys()) : Set.of());
       }
       Model<?> own = ownModels.get(List.of(workload, rule));
-      Model<?> model = own == null ? Models.named(rule) : own;
+      Model<?> model = own == null ? worded(Models.named(rule), history) : own;
       // Each lock of the holds is small, and is the evidence for one fault.
       boolean ofHolds =
           workload.equals(Scenes.NAME)
@@ -241,16 +245,20 @@ final class Judge {
       // The history above comes from a builder, which has these units. Its file does not name them.
       String reading =
           rule + (rule.startsWith("leased-lock") ? " --ttl-unit ms --time-unit ns" : "");
+      // 'holdfast check' would print the times that stand in for tokens.
+      boolean isPlain = own == null && !(model instanceof FencedLock lock && !lock.showsTokens());
       String command =
-          launcher + (own == null ? " check --model " + reading + " " + file : " chaos check .");
+          launcher + (isPlain ? " check --model " + reading + " " + file : " chaos check .");
+      LockStory story = new LockStory(history);
+      Narrator narrator = new Narrator(model, history);
       HtmlReport.write(
           folder.path().resolve(page),
           history,
-          verdict,
+          story.told(verdict, narrator),
           model,
           new ReportContext(name, command, facts));
       Counterexamples found = new Counterexamples(history, verdict, folder.path().resolve(file));
-      List<String> sentences = new ArrayList<>(sentences(verdict, found));
+      List<String> sentences = new ArrayList<>(sentences(verdict, found, story, narrator));
       long skipped =
           verdict.partitions().stream()
               .filter(
@@ -290,6 +298,15 @@ final class Judge {
     }
   }
 
+  /** Keeps the tokens and renewals that only the model needs out of its explanations. */
+  private Model<?> worded(Model<?> model, History history) {
+    return model instanceof FencedLock lock
+        ? lock.worded(
+            new LockWording(
+                capabilities.contains(Capability.TOKENS), id -> Caller.isClaim(history, id)))
+        : model;
+  }
+
   /** The store's own notes about late writes come first. */
   private static List<String> confessed(History history, List<String> found) {
     List<String> sentences = new ArrayList<>();
@@ -303,14 +320,16 @@ final class Judge {
     return sentences;
   }
 
-  private static List<String> sentences(Verdict verdict, Counterexamples found) {
+  private static List<String> sentences(
+      Verdict verdict, Counterexamples found, LockStory story, Narrator narrator) {
     List<String> sentences = new ArrayList<>();
     for (PartitionVerdict partition : verdict.partitions()) {
       if (partition.evidence() instanceof Evidence.Counterexample why) {
         String answered =
             found.peer(why.accused()).map(peer -> " Served by peer " + peer + ".").orElse("");
-        sentences.add(
-            partition.key() + ": " + why.violation().title() + ". " + why.summary() + answered);
+        String headline =
+            partition.key() + ": " + why.violation().title() + ". " + why.summary() + answered;
+        sentences.add((headline + " " + story.sentence(why, narrator)).strip());
         sentences.addAll(why.sentences());
       } else if (partition.evidence() instanceof Evidence.Undecided undecided
           && undecided.cause() != Evidence.Cause.STOPPED) {

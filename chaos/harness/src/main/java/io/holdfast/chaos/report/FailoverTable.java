@@ -63,12 +63,11 @@ public final class FailoverTable {
     byKind.forEach(
         (kind, all) ->
             lines.add(
-                "%s of one peer (%s): healthy clients lost %s of %s; %s of %s tries failed"
+                "%s of one peer (%s): %s%s of %s tries failed"
                     .formatted(
                         kind,
                         Captions.count(all.size(), "time"),
-                        sum(all, Failover::leasesLost),
-                        Captions.count(sum(all, Failover::leases), "lease"),
+                        losses(all),
                         sum(all, Failover::triesFailed),
                         sum(all, Failover::tries))));
     Map<String, List<String>> kindsByNote = new LinkedHashMap<>();
@@ -82,6 +81,14 @@ public final class FailoverTable {
     kindsByNote.forEach(
         (note, kinds) -> lines.add("  " + note + " (" + String.join(", ", kinds) + ")"));
     return lines;
+  }
+
+  private static String losses(List<Failover> all) {
+    int leases = sum(all, Failover::leases);
+    return leases == 0
+        ? ""
+        : "healthy clients lost %s of %s; "
+            .formatted(sum(all, Failover::leasesLost), Captions.count(leases, "lease"));
   }
 
   private static int sum(List<Failover> all, ToIntFunction<Failover> count) {
@@ -111,7 +118,7 @@ public final class FailoverTable {
     return List.of(
         Html.time(it.startMillis()),
         Html.text(it.fault()),
-        it.leasesLost() + " of " + it.leases(),
+        it.leases() == 0 ? "–" : it.leasesLost() + " of " + it.leases(),
         Integer.toString(it.violations()),
         it.triesFailed() + " of " + it.tries(),
         Html.seconds(it.slowestTryMillis()),

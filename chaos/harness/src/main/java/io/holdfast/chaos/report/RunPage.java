@@ -2,6 +2,7 @@ package io.holdfast.chaos.report;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.report.RunRecord.Call;
+import io.holdfast.chaos.report.RunRecord.Event;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
@@ -240,6 +241,10 @@ public final class RunPage {
                     Column.number("Line")),
                 marker.operations().stream().map(RunPage::row).toList()));
       }
+      if (!marker.marks().isEmpty()) {
+        body.append("<p>Also on this lock, and not judged by the model:</p>\n");
+        list("ul", marker.marks().stream().map(RunPage::item).toList());
+      }
       if (record.recordsFaults()) {
         body.append("<p class=\"quiet\">Faults during these events: ");
         body.append(Html.text(faultsDuring(marker.finding()))).append(".</p>");
@@ -274,6 +279,10 @@ public final class RunPage {
         Html.text(call.description()),
         peer == null ? NOT_RECORDED : "peer " + Html.text(peer),
         Integer.toString(call.line()));
+  }
+
+  private static String item(Event mark) {
+    return "At " + precisely(mark.atMillis()) + ", " + mark.description() + ".";
   }
 
   private static String precisely(double millis) {

@@ -771,12 +771,25 @@ public record RunRecord(
    * @param operations those that contradict each other; the last one exposes the anomaly
    * @param decisive the two of them between which the anomaly arose; empty if it may have arisen
    *     between any
+   * @param marks the pauses, stalls and late releases on its lock at that time
    */
   public record Violation(
-      String key, String title, String summary, List<Call> operations, List<Call> decisive) {
+      String key,
+      String title,
+      String summary,
+      List<Call> operations,
+      List<Call> decisive,
+      List<Event> marks) {
     /** Completes the records of earlier versions. */
     public Violation {
       decisive = decisive == null ? EarlierRecords.decisive(title, operations) : decisive;
+      marks = marks == null ? List.of() : marks;
+    }
+
+    /** A counterexample without marks. */
+    public Violation(
+        String key, String title, String summary, List<Call> operations, List<Call> decisive) {
+      this(key, title, summary, operations, decisive, List.of());
     }
 
     /** A counterexample as earlier versions recorded it. */
@@ -789,6 +802,13 @@ public record RunRecord(
       return ViolationTimes.finding(this);
     }
   }
+
+  /**
+   * A mark beside a counterexample, which no model judged.
+   *
+   * @param kind its name in the history, such as {@code late-release}
+   */
+  public record Event(String kind, String description, double atMillis) {}
 
   /**
    * An operation of a counterexample.

@@ -168,6 +168,8 @@ final class HealthyClients {
     private final LockDriver driver;
     private @Nullable Hold hold;
     private long grantedMillis;
+    private long longestMillis;
+    private boolean renewed;
 
     /** When the lease was first seen to be invalid; {@link #VALID} if it is valid. */
     private long invalidMillis = VALID;
@@ -186,6 +188,8 @@ final class HealthyClients {
                       hold = granted.get();
                       hold.retain();
                       grantedMillis = nowMillis();
+                      longestMillis = ttl.toMillis();
+                      renewed = false;
                       invalidMillis = VALID;
                     } else {
                       after(PAUSE_MILLIS, this::acquire);
@@ -199,6 +203,9 @@ final class HealthyClients {
         return;
       }
       if (held.remainingNanos() > 0) {
+        long remainingMillis = NANOSECONDS.toMillis(held.remainingNanos());
+        longestMillis = Math.max(longestMillis, remainingMillis);
+        renewed |= nowMillis + remainingMillis > grantedMillis + longestMillis + longestMillis / 10;
         invalidMillis = VALID;
       } else if (invalidMillis == VALID) {
         invalidMillis = nowMillis;
@@ -217,7 +224,9 @@ final class HealthyClients {
     }
 
     private void note(Hold held, long endMillis, boolean lost) {
-      leases.add(new Lease(held.lock(), ttl.toMillis(), new Span(grantedMillis, endMillis), lost));
+      leases.add(
+          new Lease(
+              held.lock(), ttl.toMillis(), new Span(grantedMillis, endMillis), lost, renewed));
     }
 
     CompletableFuture<Void> release() {

@@ -10,6 +10,7 @@ import io.holdfast.chaos.history.LockMark;
 import io.holdfast.chaos.history.OpenOperation;
 import io.holdfast.chaos.history.Outcomes;
 import io.holdfast.chaos.history.Value;
+import io.holdfast.checker.history.History;
 import io.holdfast.pages.Html;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ public final class Caller {
   /** The error of the release that is recorded after an acquire with an unknown outcome. */
   public static final String UNSEEN_RELEASE = "release not observed";
 
+  private static final String LOST_CLAIM = "lease already lost";
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final WorkloadContext context;
@@ -261,11 +263,17 @@ public final class Caller {
     long invokedNanos = context.environment().nowNanos();
     Map<String, Object> lease = granted(held, invokedNanos);
     if (held.hold().remainingNanos() <= 0) {
-      open.info("lease already lost");
+      open.info(LOST_CLAIM);
       return false;
     }
     open.ok(lease);
     return true;
+  }
+
+  /** Whether {@link #certify} recorded this operation, so that it was no request to the service. */
+  public static boolean isClaim(History history, int id) {
+    return history.operation(id).function().equals("keepAlive")
+        && (history.outputTtlMillis(id) >= 0 || LOST_CLAIM.equals(history.error(id)));
   }
 
   /**

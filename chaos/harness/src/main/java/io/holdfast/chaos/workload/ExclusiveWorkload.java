@@ -38,6 +38,12 @@ public record ExclusiveWorkload(String name, String description, Manner manner)
   public record Manner(double reads, double longHolds, double pauses, double crashes) {}
 
   @Override
+  public String description(Set<Capability> capabilities) {
+    return description()
+        + (capabilities.contains(Capability.TOKENS) ? " Tokens always increase." : "");
+  }
+
+  @Override
   public Set<Capability> needs() {
     if (manner.pauses() + manner.crashes() > 0) {
       return Set.of(Capability.LEASES, Capability.CLIENT_FAULTS);

@@ -39,7 +39,7 @@ record LongHoldWorkload() implements Workload {
 
   @Override
   public String description() {
-    return "Exclusive, shared and semaphore holds last for up to three TTLs: a conflicting request"
+    return "Holds in each mode of the system last for up to three TTLs: a conflicting request"
         + " is not granted meanwhile, even after another holder has released.";
   }
 

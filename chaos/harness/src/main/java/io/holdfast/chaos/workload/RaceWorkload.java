@@ -1,5 +1,6 @@
 package io.holdfast.chaos.workload;
 
+import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.LockRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,8 +28,13 @@ record RaceWorkload() implements Workload {
 
   @Override
   public String description() {
-    return "All clients request a new or long idle lock at the same instant: one gets it at a time,"
-        + " with a higher token than ever before.";
+    return "All clients request a new or long idle lock at the same instant: one gets it at a time.";
+  }
+
+  @Override
+  public String description(Set<Capability> capabilities) {
+    return description()
+        + (capabilities.contains(Capability.TOKENS) ? " Tokens always increase." : "");
   }
 
   @Override

@@ -24,6 +24,11 @@ public interface Workload {
   /** One sentence: what it does and what it would catch. */
   String description();
 
+  /** The same, with what it also checks of a system that has these capabilities. */
+  default String description(Set<Capability> capabilities) {
+    return description();
+  }
+
   /**
    * Whether the judgements must find the history valid under every fault. The others show what goes
    * wrong without fencing tokens, and a run that is long enough must find them invalid.

@@ -16,8 +16,7 @@ public final class Workloads {
       List.of(
           new ExclusiveWorkload(
               "fenced-lock",
-              "Clients compete for a few locks: each has at most one holder, and its tokens "
-                  + "always increase.",
+              "Clients compete for a few locks: each has at most one holder.",
               new Manner(0.1, 0, 0, 0)),
           new ExclusiveWorkload(
               "leases",

@@ -35,6 +35,7 @@ class FailoversTest {
   private int peers = 3;
   private long suspendedSeconds = -1;
   private boolean allReady = true;
+  private @Nullable Boolean renewed;
   private Lease lease = lostAt(14_000, 5_000);
   private final List<Fault> faults = new ArrayList<>(List.of(fault("pause", 10_000, 16_000)));
   private final List<Span> stalls = new ArrayList<>();
@@ -58,7 +59,7 @@ class FailoversTest {
 
   @Test
   void failedTryIsOnlyCounted() throws IOException {
-    lease = new Lease("kept-too", 5_000, new Span(1_000, 30_000), false);
+    lease = new Lease("kept-too", 5_000, new Span(1_000, 30_000), false, renewed);
 
     RunRecord run = judged();
 
@@ -103,6 +104,16 @@ class FailoversTest {
 
     suspendedSeconds = 14;
     assertOnlyCounted("machine stalled");
+  }
+
+  @Test
+  void leasesThatNobodyRenewsAreNotCounted() throws IOException {
+    terms = null;
+    renewed = false;
+    lease = lostAt(14_000, 13_000);
+
+    assertThat(FailoverTable.lines(judged()))
+        .containsExactly("pause of one peer (1 time): 1 of 2 tries failed");
   }
 
   @Test
@@ -172,7 +183,7 @@ class FailoversTest {
 
   @Test
   void runSaysWhetherItEnforcedThePromise() throws IOException {
-    lease = new Lease("kept-too", 5_000, new Span(1_000, 30_000), false);
+    lease = new Lease("kept-too", 5_000, new Span(1_000, 30_000), false, renewed);
     assertThat(FailoverTable.isEnforced(judged())).isTrue();
 
     terms = new Terms(5_000, List.of("pause"), "other timeouts");
@@ -210,7 +221,7 @@ class FailoversTest {
   }
 
   private static Lease lostAt(long millis, long ttlMillis) {
-    return new Lease("lost", ttlMillis, new Span(1_000, millis), true);
+    return new Lease("lost", ttlMillis, new Span(1_000, millis), true, null);
   }
 
   private static Fault fault(String name, long fromMillis, long toMillis) {
@@ -239,7 +250,7 @@ class FailoversTest {
     new HealthyLog(
             terms,
             List.of(new PeerFault("pause", 10_000, 1, allReady)),
-            List.of(lease, new Lease("kept", 5_000, new Span(1_000, 30_000), false)),
+            List.of(lease, new Lease("kept", 5_000, new Span(1_000, 30_000), false, renewed)),
             List.of(
                 new Try(new Span(2_000, 6_000), "before"),
                 new Try(new Span(9_900, 13_200), "unavailable"),

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -44,6 +45,9 @@ final class VirtualService implements Environment {
   boolean claimsAsked;
 
   boolean renews;
+
+  /** Opens a client that asks for this TTL. */
+  LongFunction<LockDriver> clients = Client::new;
 
   Set<Capability> capabilities =
       Set.of(Capability.TOKENS, Capability.LEASES, Capability.CLIENT_FAULTS);
@@ -153,7 +157,7 @@ final class VirtualService implements Environment {
 
   @Override
   public LockDriver newDriver(ClientOptions options) {
-    return new Client(options.sessionTtl().toNanos());
+    return clients.apply(options.sessionTtl().toNanos());
   }
 
   @Override

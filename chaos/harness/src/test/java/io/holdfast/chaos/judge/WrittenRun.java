@@ -30,6 +30,7 @@ abstract class WrittenRun {
   final AtomicLong millis = new AtomicLong();
   final Recorder recorder = new Recorder(text, () -> millis.get() * 1_000_000);
   long token;
+  String workload = "fenced-lock";
   List<Fact> unsupported = List.of();
   List<Fact> facts =
       List.of(new Fact(RunRecord.COUNTING, "any"), new Fact(RunRecord.EXITS, "none"));
@@ -121,7 +122,7 @@ abstract class WrittenRun {
             storedReasons,
             List.of(),
             new RunRecord.Settings(
-                on, 3, List.of("fenced-lock"), names, unsupported, 1, 30_000, 20, 1, 1, facts),
+                on, 3, List.of(workload), names, unsupported, 1, 30_000, 20, 1, 1, facts),
             new RunRecord.Outcome(0, 30_000, 60_000, 0, 0, 0, 0, 0, 0, 0, leaders, "equal", 1L),
             List.of(faults),
             List.of()));

@@ -87,6 +87,86 @@ class CallerTest implements Environment {
     assertThat(history.toString()).contains("\"unnamed\",\"value\":{\"token\":7}", "\"owner\":3");
   }
 
+  @Test
+  void lateReleaseIsAMarkAndItsClientsRefusalShowsNoHolder() {
+    assertThat(recordedLoss(600 * MILLI))
+        .contains("\"late-release\"", "late release returned")
+        .containsOnlyOnce("NotInTime")
+        .doesNotContain("\"release\"");
+  }
+
+  @Test
+  void lateReleaseWithinTheRecordedLeaseMayEndIt() {
+    assertThat(recordedLoss(100 * MILLI)).contains("\"type\":\"info\",\"f\":\"release\"");
+  }
+
+  /** A lease of 500 ms is lost at this time. Tries are refused during its release, and after it. */
+  private String recordedLoss(long lostNanos) {
+    StringWriter history = new StringWriter();
+    Losing driver = new Losing();
+    Recorder recorder = new Recorder(history, () -> now);
+    Caller caller =
+        new Caller(
+            new WorkloadContext(this, recorder, WorkloadContext.Load.DEFAULT, "", new Problems()),
+            driver);
+    LockRequest request = LockRequest.exclusive("a", "o", Duration.ZERO);
+    Caller.Held held = caller.acquire(request).join().orElseThrow();
+    now += lostNanos;
+    driver.lost = true;
+    caller.giveBack(held).join();
+    caller.acquire(request).join();
+    driver.released.complete(null);
+    caller.acquire(request).join();
+    return history.toString();
+  }
+
+  private static final class Losing implements LockDriver, LockDriver.Hold {
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+    private LateRelease listener = result -> {};
+    private boolean lost;
+
+    @Override
+    public CompletableFuture<Optional<Hold>> acquire(LockRequest request) {
+      return completedFuture(lost ? Optional.empty() : Optional.of(this));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Hold>> acquire(LockRequest request, LateRelease listener) {
+      this.listener = listener;
+      return acquire(request);
+    }
+
+    @Override
+    public CompletableFuture<Void> close() {
+      return completedFuture(null);
+    }
+
+    @Override
+    public String lock() {
+      return "a";
+    }
+
+    @Override
+    public long token() {
+      return 1;
+    }
+
+    @Override
+    public long remainingNanos() {
+      return lost ? 0 : 500 * MILLI;
+    }
+
+    @Override
+    public CompletableFuture<Void> release() {
+      return released;
+    }
+
+    @Override
+    public void abandon() {
+      listener.sent(released);
+    }
+  }
+
   private String recordedUnknown(BiFunction<WorkloadContext, LockDriver, Caller> callers) {
     return recorded(callers, failedFuture(new OutcomeException(false, "outcome-unknown", "lost")));
   }
