@@ -970,6 +970,10 @@
                     <include>io/holdfast/chaos/history/Outcomes.java</include>
                     <include>io/holdfast/chaos/history/Recorder.java</include>
                     <include>io/holdfast/chaos/history/Value.java</include>
+                    <include>io/holdfast/chaos/kit/package-info.java</include>
+                    <include>io/holdfast/chaos/kit/Client.java</include>
+                    <include>io/holdfast/chaos/kit/Driver.java</include>
+                    <include>io/holdfast/chaos/kit/Hold.java</include>
                     <include>io/holdfast/chaos/nemesis/package-info.java</include>
                     <include>io/holdfast/chaos/nemesis/CommonNemeses.java</include>
                     <include>io/holdfast/chaos/nemesis/Made.java</include>

@@ -71,11 +71,10 @@ public final class DriverProcess implements AutoCloseable {
    */
   public static DriverProcess start(List<String> command, Path log, Consumer<JsonNode> events)
       throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(command)
-            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
-    DriverProcess driver = new DriverProcess(process, log, events);
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    DriverKit.addTo(builder.environment());
+    DriverProcess driver = new DriverProcess(builder.start(), log, events);
     Call hello = driver.call(request("hello").put("protocol", PROTOCOL));
     Daemons.start("driver-reader", driver::read);
     try {
