@@ -117,6 +117,10 @@ final class DryRun {
       text.append(
           "# A kill does so only with the fault kill-all, or if --shapes names all-peers.\n");
       text.append("# Only --scenes adds a series of short partitions and pauses at the end.\n");
+      if (faults.containsAll(List.of("pause", "partition"))) {
+        text.append(
+            "# The leader may be paused inside a partition, unless you pass --scenes 0s.\n");
+      }
     }
     steps.forEach(
         (purpose, scripts) ->

@@ -21,6 +21,9 @@ public sealed interface Schedule {
   /** One reason why a run has no scenes. */
   String NOT_PINNED = "the driver cannot stay at one peer";
 
+  /** The planned time that stands for a single scene. */
+  long ONE_SCENE_MILLIS = 1;
+
   /**
    * Drawn from the run's seed.
    *
@@ -62,12 +65,31 @@ public sealed interface Schedule {
      * @param fromMillis the start of the time for faults, which ends with the run's time limit
      */
     Draft draft(List<Nemesis> nemeses, RunSettings run, long fromMillis) {
-      Draft draft = withinLimit(nemeses, run, fromMillis);
+
       List<String> shapeable =
           nemeses.stream().filter(Nemesis::takesShapes).map(Nemesis::name).toList();
+      Draft draft =
+          withinLimit(nemeses, run, fromMillis).plus(oneScene(shapeable, run, fromMillis));
       return shapes.isEmpty() || shapes.contains(Shape.LONG)
           ? draft.plus(Outlasting.after(draft.plan(), shapeable, run))
           : draft;
+    }
+
+    /**
+     * A user's hosts get no series by default, but one scene with the two faults if both are named.
+     */
+    private List<Planned> oneScene(List<String> shapeable, RunSettings run, long fromMillis) {
+      long limit = run.timeLimit().toMillis();
+      boolean isDue =
+          run.isOnHosts()
+              && scenes.isEmpty()
+              && hasDefaultShapes(run, limit - fromMillis)
+              && shapeable.containsAll(SCENE_FAULTS)
+              && run.system().reportsRoles()
+              && noScenesWhy(shapeable, run).isEmpty();
+      return isDue
+          ? List.of(new Planned("pause", limit, ONE_SCENE_MILLIS, run.seed(), 0, null, false, true))
+          : List.of();
     }
 
     private Draft withinLimit(List<Nemesis> nemeses, RunSettings run, long fromMillis) {

@@ -70,6 +70,9 @@ abstract class Episode {
 
   void beforeHealing() {}
 
+  /** Undoes what {@link #beforeInjection} has done to the cluster. */
+  void healOwnPart() throws InterruptedException {}
+
   /** Whether it is one of many tries. The exit of its server then excuses any failure. */
   boolean isRepeated() {
     return false;
@@ -132,6 +135,11 @@ abstract class Episode {
       clearRemains();
       error = error == null ? "it could not be healed: " + e.getMessage() : error;
     } finally {
+      try {
+        healOwnPart();
+      } catch (InterruptedException stopped) {
+        interrupted = true;
+      }
       window.close();
       stage.recovery().faultEnded(nemesis.scope());
       if (interrupted) {

@@ -10,6 +10,7 @@ import io.holdfast.chaos.nemesis.Partition;
 import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.nemesis.Scope;
 import io.holdfast.chaos.plan.FaultPlan.Planned;
+import io.holdfast.chaos.plan.Outlasting;
 import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.plan.Schedule;
 import io.holdfast.chaos.report.Captions;
@@ -26,7 +27,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when a run plays scenes, and counts them. */
@@ -46,7 +49,11 @@ final class SceneDirector {
   /** While no played scene has been answered, this many are tried even if the time is up. */
   private static final int TRIES_MAX = 3;
 
+  /** For a resumed leader to answer before it hears of its successor. A correct one never does. */
+  private static final long CUT_OFF_MILLIS_MAX = 1_000;
+
   private final Episode.Stage stage;
+  private final long successorMillisMax;
   private final RunClock clock;
   private final Scenes scenes;
   private final boolean isPinned;
@@ -56,6 +63,7 @@ final class SceneDirector {
 
   SceneDirector(RunSettings settings, Episode.Stage stage, RunClock clock, Problems problems) {
     this.clock = clock;
+    this.successorMillisMax = Outlasting.millis(settings).orElse(STEP_MILLIS_MAX);
     this.isPinned = settings.driver().staysAtOnePeer();
     this.scenes =
         new Scenes(
@@ -101,14 +109,18 @@ final class SceneDirector {
   void finish(List<Planned> planned, List<Nemesis> nemeses) throws InterruptedException {
     boolean unused = clock.await(scenes::finish, FINISH_MILLIS_MAX);
     for (Planned time : mayPlay() ? planned : List.<Planned>of()) {
-      Nemesis nemesis =
-          nemeses.stream().filter(it -> it.name().equals(time.nemesis())).findFirst().orElseThrow();
-      playQuietly(time, nemesis);
+      Optional<Nemesis> cut =
+          named("partition", nemeses).filter(any -> time.nemesis().equals("pause"));
+      playQuietly(time, named(time.nemesis(), nemeses).orElseThrow(), cut);
       if (!scenes.isPossible() || isHalted) {
         break;
       }
     }
     unused = clock.await(scenes::finish, FINISH_MILLIS_MAX);
+  }
+
+  private static Optional<Nemesis> named(String name, List<Nemesis> nemeses) {
+    return nemeses.stream().filter(it -> it.name().equals(name)).findFirst();
   }
 
   Optional<String> noneWhy() {
@@ -128,8 +140,11 @@ final class SceneDirector {
    *
    * <p>Each injection lasts until its scene has been played, so the time limits the number of
    * scenes. The record of the run has all injections of one planned entry as one fault.
+   *
+   * @param cut the partition inside which every second injection ends, beginning with the first
    */
-  private void playQuietly(Planned planned, Nemesis nemesis) throws InterruptedException {
+  private void playQuietly(Planned planned, Nemesis nemesis, Optional<Nemesis> cut)
+      throws InterruptedException {
     SplittableRandom random = new SplittableRandom(planned.seed());
     long endMillis = clock.nowMillis() + planned.lastsMillis();
     Deque<Deposal> made = new ArrayDeque<>();
@@ -137,21 +152,24 @@ final class SceneDirector {
     boolean isAimed = true;
     boolean isAnswered = false;
     stage.say(nemesis.name() + " (scenes): the workloads have ended");
-    while (made.isEmpty() || made.getLast().error == null) {
+    int triesMax = planned.lastsMillis() == Schedule.ONE_SCENE_MILLIS ? 1 : TRIES_MAX;
+    while (made.isEmpty() || (made.getLast().error == null && !isHalted)) {
       Optional<Integer> known = stage.cluster().leader();
       int leader = scenes.presumedLeader(known);
       Scene scene = scenes.open(leader);
       try {
-        boolean mayEnd = playedQuietly == playedBefore || isAnswered || made.size() >= TRIES_MAX;
+        boolean mayEnd = playedQuietly == playedBefore || isAnswered || made.size() >= triesMax;
         // The last preparation shows that the cluster has recovered.
-        if (!await(scene.prepared()) || (clock.nowMillis() >= endMillis && mayEnd)) {
+        if (!await(scene.prepared())
+            || (!made.isEmpty() && clock.nowMillis() >= endMillis && mayEnd)) {
           break;
         }
         isAimed &= known.isPresent();
         Reservations peers = new Reservations(stage.cluster().peers(), false);
         var choices = peers.reserve(nemesis.scope(), random.nextLong(), () -> {});
         choices.aimAt(new Aim(List.of(leader), leader));
-        made.add(new Deposal(nemesis, leader, scene, random.nextLong(WRITE_MICROS_MAX)));
+        Optional<Nemesis> around = cut.filter(any -> made.size() % 2 == 0);
+        made.add(new Deposal(nemesis, around, leader, scene, random.nextLong(WRITE_MICROS_MAX)));
         made.getLast().injectAndHeal(choices);
       } finally {
         scene.faultEnded();
@@ -169,6 +187,11 @@ final class SceneDirector {
   private void record(Planned planned, Deque<Deposal> made, String whom, int granted) {
     String what =
         "hit %s %s without other traffic".formatted(whom, Captions.count(made.size(), "time"));
+    long cutOff = made.stream().filter(it -> it.wasCutOff).count();
+    what +=
+        cutOff == 0
+            ? ""
+            : ", and resumed it " + Captions.count(cutOff, "time") + " while it was cut off";
     String seen = "another peer granted a lock during " + granted + " of them";
     stage.say(planned.nemesis() + " ended; " + what + "; " + seen);
     String verified = made.getLast().error == null ? seen : null;
@@ -183,10 +206,14 @@ final class SceneDirector {
     private final int leader;
     private final Scene scene;
     private final long writeMicros;
+    private final Optional<Nemesis> cut;
+    private ServerExits.@Nullable Window cutWindow;
+    private boolean wasCutOff;
     private boolean isSeen;
 
-    Deposal(Nemesis nemesis, int leader, Scene scene, long writeMicros) {
+    Deposal(Nemesis nemesis, Optional<Nemesis> cut, int leader, Scene scene, long writeMicros) {
       super(SceneDirector.this.stage, nemesis);
+      this.cut = cut;
       this.leader = leader;
       this.scene = scene;
       this.writeMicros = writeMicros;
@@ -202,6 +229,11 @@ final class SceneDirector {
       clock.recorder().mark("nemesis", nemesis.name() + "-start", null);
       scene.faultBegins();
       TimeUnit.MICROSECONDS.sleep(writeMicros);
+      if (cut.isPresent()) {
+        // Before the pause, or the successor's messages could wait in the leader's sockets.
+        cutWindow = stage.recovery().exits().open(cut.get(), peer -> true);
+        cluster.links().cut(Partition.oneWay(leader, "the leader", cluster.peers(), true).cuts());
+      }
       if (nemesis.scope() == Scope.LINKS) {
         cluster.links().cut(Partition.oneWay(leader, "the leader", cluster.peers(), false).cuts());
         scene.faultIsInPlace();
@@ -213,13 +245,39 @@ final class SceneDirector {
     void whileInPlace(Nemesis.Injection injection, List<Integer> targets)
         throws IOException, InterruptedException {
       scene.faultIsInPlace();
-      boolean unused = await(scene.played());
+      boolean unused = await(scene.played(), successorMillisMax);
       TimeUnit.MILLISECONDS.sleep(ARRIVAL_MILLIS);
       try {
         String unusedHow = injection.verify();
         isSeen = true;
       } catch (NemesisException unseen) {
         // A short cut may lose no message. That is no failure, but it does not count.
+      }
+    }
+
+    @Override
+    void healOwnPart() throws InterruptedException {
+      ServerExits.Window window = cutWindow;
+      if (window == null) {
+        return;
+      }
+      try {
+        if (isSeen && error == null && scene.played().getNow(false)) {
+          wasCutOff = true;
+          boolean unused = scene.answered().get(CUT_OFF_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        }
+      } catch (ExecutionException | TimeoutException silent) {
+        // It is asked again when it has rejoined.
+      } finally {
+        stage
+            .recovery()
+            .healLinks()
+            .ifPresent(
+                why -> {
+                  error = why;
+                  stage.recovery().faultMayRemain("partition");
+                });
+        window.close();
       }
     }
 
@@ -234,10 +292,22 @@ final class SceneDirector {
       playedQuietly +=
           isSeen && error == null && voidWhy == null && scene.played().getNow(false) ? 1 : 0;
       isHalted = hasLostPeer;
+      if (cut.isPresent() && error != null) {
+        // If anything of it remains, the deadline for recovery shows that.
+        stage.say("the leader could not be resumed inside a partition: " + error);
+
+        error = null;
+        isHalted = true;
+      }
     }
   }
 
   private boolean await(CompletableFuture<Boolean> step) throws InterruptedException {
-    return clock.await(() -> step.thenRun(() -> {}), STEP_MILLIS_MAX) && step.join();
+    return await(step, STEP_MILLIS_MAX);
+  }
+
+  private boolean await(CompletableFuture<Boolean> step, long millisMax)
+      throws InterruptedException {
+    return clock.await(() -> step.thenRun(() -> {}), millisMax) && step.join();
   }
 }

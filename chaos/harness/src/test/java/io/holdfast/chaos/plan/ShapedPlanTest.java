@@ -258,6 +258,21 @@ class ShapedPlanTest {
   }
 
   @Test
+  void usersOwnHostsGetOneSceneIfBothOfItsFaultsAreNamed() throws IOException {
+    isPinned = true;
+    on = "hosts";
+    FaultPlan without = plan(1, 1);
+    addField("\"leader\": {\"http\": \"/leader\"}");
+    assertThat(plan(1, 1).withTraffic()).isEqualTo(without);
+    assertThat(plan(1, 1).scenes())
+        .map(Planned::lastsMillis)
+        .containsExactly(Schedule.ONE_SCENE_MILLIS);
+    assertThat(draft(1, Optional.of(Duration.ZERO)).plan()).isEqualTo(without);
+    kinds = List.of("kill", "pause");
+    assertThat(plan(1, 1).scenes()).isEmpty();
+  }
+
+  @Test
   void firstRoundHasEveryKindAndShape() {
     limitSeconds = 600;
     for (long seed = 0; seed < 100; seed++) {

@@ -3,6 +3,8 @@ package io.holdfast.chaos.run;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.chaos.cluster.Links;
+import io.holdfast.chaos.descriptor.SystemFile;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.LockDriver;
@@ -14,9 +16,12 @@ import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
+import java.io.IOException;
 import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,13 +30,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Scenes without traffic, in which the paused peer cannot be resumed. */
+/** Scenes without traffic. */
 @Timeout(120)
 class SceneDirectorTest {
   private final Peers cluster = new Peers();
   private final Recovery recovery = new FakeGrants(() -> 0).recovery(cluster);
   private boolean exits;
+  private boolean resumes;
+  private boolean cuts = true;
+  private List<String> selected = List.of("pause");
+  private final List<String> steps = new ArrayList<>();
+  @TempDir private Path folder;
   private volatile boolean isOver;
 
   @Test
@@ -49,15 +60,41 @@ class SceneDirectorTest {
     assertThat(made.exposure().harmlessWhy()).isNotNull();
   }
 
-  private Fault play() throws InterruptedException {
+  @Test
+  void leaderIsResumedWhileItIsCutOffIfBothFaultsAreSelected() throws Exception {
+    resumes = true;
+    selected = List.of("pause", "partition");
+    assertThat(play().description()).endsWith("resumed it 1 time while it was cut off");
+    assertThat(steps).containsExactly("cut RUNNING", "resume", "heal");
+  }
+
+  @Test
+  void noLinkIsCutUnlessPartitionsAreSelected() throws Exception {
+    resumes = true;
+    assertThat(play().error()).isNull();
+    assertThat(steps).containsExactly("resume");
+  }
+
+  @Test
+  void sceneWhoseCutFailsNeitherFailsNorCounts() throws Exception {
+    cuts = false;
+    selected = List.of("pause", "partition");
+    assertThat(play()).matches(it -> it.error() == null && it.harmless());
+    assertThat(steps).containsExactly("heal");
+  }
+
+  private Fault play() throws IOException, InterruptedException {
     Duration hour = Duration.ofHours(1);
     Load load = new Load(1, 1, hour, hour);
     Clients clients = new Clients();
     List<String> none = List.of();
-    Path folder = Path.of("unused");
+    String descriptor =
+        """
+        {"name": "toy", "image": "toy", "peers": 3, "command": [], "port": 1, "driver": "cat", "promises": []}""";
+    SystemFile system = SystemFile.read(Files.writeString(folder.resolve("toy.json"), descriptor));
     var settings =
         new RunSettings(
-            null, clients, "", 3, List.of(), none, hour, hour, load, 1, folder, "", none, "",
+            system, clients, "", 3, List.of(), none, hour, hour, load, 1, folder, "", none, "",
             Map.of());
     Progress silent = Progress.to(line -> {});
     Recorder recorder = new Recorder(Writer.nullWriter(), () -> 0);
@@ -67,12 +104,14 @@ class SceneDirectorTest {
       RunClock clock = new RunClock(environment, recorder, silent, new CompletableFuture<>());
       Planned planned = new Planned("pause", 0, hour.toMillis(), 1, 0, null, false, true);
       new SceneDirector(settings, driver.stage(), clock, new Problems())
-          .finish(List.of(planned), CommonNemeses.all());
+          .finish(
+              List.of(planned),
+              CommonNemeses.all().stream().filter(it -> selected.contains(it.name())).toList());
       return driver.made().get(0);
     }
   }
 
-  private final class Peers extends FakeCluster {
+  private final class Peers extends FakeCluster implements Links {
     Peers() {
       super(3);
     }
@@ -84,7 +123,38 @@ class SceneDirectorTest {
       if (exits) {
         recovery.exits().add(peer, 0, 0, "it exited", "");
       }
-      throw new IllegalStateException("no process");
+      steps.add("resume");
+      if (!resumes) {
+        throw new IllegalStateException("no process");
+      }
+    }
+
+    @Override
+    public Links links() {
+      return this;
+    }
+
+    @Override
+    public Optional<String> unsupportedWhy() {
+      return Optional.empty();
+    }
+
+    @Override
+    public void cut(Set<Link> oneWay) throws IOException {
+      if (!cuts) {
+        throw new IOException("no firewall");
+      }
+      steps.add("cut " + condition(oneWay.iterator().next().to()));
+    }
+
+    @Override
+    public void heal() {
+      steps.add("heal");
+    }
+
+    @Override
+    public long lost(int peer) {
+      return -1;
     }
   }
 
