@@ -59,12 +59,13 @@ public enum ClientFault {
     return description;
   }
 
-  Nemesis on(Supplier<List<ClientHost>> targets, ClientProcesses.Access access, boolean leases) {
-    return new Aimed(this, targets, access.dialect() != null, leases);
+  Nemesis on(
+      Supplier<List<ClientHost>> targets, ClientProcesses.Access access, boolean freesLocks) {
+    return new Aimed(this, targets, access.dialect() != null, freesLocks);
   }
 
   private record Aimed(
-      ClientFault fault, Supplier<List<ClientHost>> targets, boolean relayed, boolean leases)
+      ClientFault fault, Supplier<List<ClientHost>> targets, boolean relayed, boolean freesLocks)
       implements Nemesis {
     @Override
     public String name() {
@@ -83,8 +84,9 @@ public enum ClientFault {
 
     @Override
     public Optional<String> unsupportedWhy(ClusterUnderTest cluster) {
-      if (fault == KILL && !leases) {
-        return Optional.of("without the promise 'leases', a killed client keeps its locks");
+      if (fault == KILL && !freesLocks) {
+        return Optional.of(
+            "without the promise 'leases' or 'connections', a killed client keeps its locks");
       }
       if (fault == SPLIT && cluster.peers().size() < 2) {
         return Optional.of("it needs at least 2 peers; use client-partition");

@@ -239,8 +239,9 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   /** The same testbed with the faults that hit these processes. */
   public Testbed withFaults(Testbed testbed) {
     List<Nemesis> nemeses = new ArrayList<>(testbed.nemeses());
-    boolean leases = capabilities.contains(Capability.LEASES);
-    ClientFault.all().forEach(fault -> nemeses.add(fault.on(this::targets, access, leases)));
+    boolean freesLocks =
+        capabilities.contains(Capability.LEASES) || capabilities.contains(Capability.CONNECTIONS);
+    ClientFault.all().forEach(fault -> nemeses.add(fault.on(this::targets, access, freesLocks)));
     return new Extended(testbed, List.copyOf(nemeses));
   }
 

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +136,7 @@ final class ProcessLocks implements LockDriver {
       endpoints.forEach(open.putArray("endpoints")::add);
       setup.access().openFields().forEach(open::put);
       openedIn = process;
+      var unused = process.ended().thenRunAsync(() -> died(process), loop);
       opening = process.call(open).answer();
     }
     return opening.isDone()
@@ -221,7 +223,7 @@ final class ProcessLocks implements LockDriver {
             result.complete(Optional.of(hold));
           }
         };
-    if (System.nanoTime() - sentNanos < FRESH_NANOS) {
+    if (!setup.leases() || System.nanoTime() - sentNanos < FRESH_NANOS) {
       deliver.run();
     } else {
       var unused = hold.refresh().thenRun(deliver);
@@ -286,10 +288,17 @@ final class ProcessLocks implements LockDriver {
     RemoteHold hold = holds.get(event.path("lease").asLong());
     if (hold != null) {
       hold.lost = true;
+      hold.loss.complete(Loss.NOTICED);
       if (!event.path("reason").asText().equals("revoked")) {
         onSessionLost.run();
       }
     }
+  }
+
+  private void died(DriverProcess process) {
+    List.copyOf(holds.values()).stream()
+        .filter(it -> it.process == process)
+        .forEach(it -> it.loss.complete(Loss.CLIENT_DIED));
   }
 
   private void sessionLost() {
@@ -345,6 +354,7 @@ final class ProcessLocks implements LockDriver {
   @Override
   public void crash() {
     crashed = true;
+    died(host.process());
     holds.clear();
     if (relay != null) {
       relay.disconnect();
@@ -383,6 +393,7 @@ final class ProcessLocks implements LockDriver {
     private long certainUntilNanos = System.nanoTime();
     private boolean lost;
     private boolean retained;
+    private final CompletableFuture<Loss> loss = new CompletableFuture<>();
     private @Nullable CompletableFuture<Void> released;
 
     RemoteHold(DriverProcess process, long id, String lock, long token, LateRelease listener) {
@@ -472,6 +483,14 @@ final class ProcessLocks implements LockDriver {
     @Override
     public void retain() {
       retained = true;
+    }
+
+    @Override
+    public void onLoss(Consumer<Loss> onLoss) {
+      if (process.ended().isDone()) {
+        loss.complete(Loss.CLIENT_DIED);
+      }
+      var unused = loss.thenAccept(onLoss);
     }
   }
 }

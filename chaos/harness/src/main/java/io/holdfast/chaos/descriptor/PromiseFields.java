@@ -22,7 +22,8 @@ record PromiseFields(Set<Capability> capabilities, boolean clocks, Expiry expiry
   private static final String CLOCKS = "clocks";
 
   private static final List<String> PROMISES =
-      List.of("tokens", "leases", "reads", "shared", "semaphores", "fairness", CLOCKS);
+      List.of(
+          "tokens", "leases", "reads", "shared", "semaphores", "fairness", "connections", CLOCKS);
 
   /** Promises that can only be tested together with another. */
   private static final Map<String, String> NEEDS =
@@ -54,6 +55,10 @@ record PromiseFields(Set<Capability> capabilities, boolean clocks, Expiry expiry
             .map(it -> it.text(String.join("|", PROMISES), "one of " + String.join(", ", PROMISES)))
             .filter(it -> !it.equals(CLOCKS))
             .toList();
+    if (words.containsAll(List.of("leases", "connections"))) {
+      throw promises.wrong(
+          "has both leases and connections; a hold ends either with its TTL or with its connection");
+    }
     Set<Capability> capabilities = EnumSet.of(Capability.CLIENT_FAULTS);
     for (String word : words) {
       if (!words.contains(NEEDS.getOrDefault(word, word))) {

@@ -1,5 +1,7 @@
 package io.holdfast.chaos.driver;
 
+import java.util.Set;
+
 /**
  * What a driver and its service offer. Capabilities select the workloads and the checker's model.
  */
@@ -19,5 +21,15 @@ public enum Capability {
   /** A client can be paused and crashed. */
   CLIENT_FAULTS,
   /** A client can keep a released lock, and take it again with the same token until a recall. */
-  CACHING
+  CACHING,
+  /**
+   * A hold ends with its connection, and its client {@linkplain LockDriver.Hold#onLoss reports
+   * that}. Ignored beside {@link #LEASES}.
+   */
+  CONNECTIONS;
+
+  /** Whether the holds of such a driver end with their connections. */
+  public static boolean tiesToConnections(Set<Capability> capabilities) {
+    return capabilities.contains(CONNECTIONS) && !capabilities.contains(LEASES);
+  }
 }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * One client of a lock service, with its own connection and session. All methods are called on the
@@ -116,10 +117,25 @@ public interface LockDriver {
      */
     default void retain() {}
 
+    /**
+     * Registers the listener for the end of this hold's connection. It is called at most once, on
+     * any thread, and at once if the connection has already ended. Needs {@link
+     * Capability#CONNECTIONS}.
+     */
+    default void onLoss(Consumer<Loss> listener) {}
+
     /** Its session, if the driver can use that at any peer. Only pinned clients are asked. */
     default Optional<PortableSession> portableSession() {
       return Optional.empty();
     }
+  }
+
+  /** How a hold ended with its connection. */
+  enum Loss {
+    /** The client has told its application. */
+    NOTICED,
+    /** The client is dead, so nothing relies on the lock. */
+    CLIENT_DIED
   }
 
   /**

@@ -51,6 +51,9 @@ final class ContendedHold {
   /** How long a hold waits for the rivals of single peers, which may still be starting. */
   private static final long LINGER_NANOS = 20_000_000_000L;
 
+  /** How long after the faults a holder whose connection has ended gets to notice that. */
+  private static final long NOTICE_NANOS_MAX = 10_000_000_000L;
+
   /** A driver's call may never return. */
   private static final long CLOSE_NANOS_MAX = 10_000_000_000L;
 
@@ -84,6 +87,7 @@ final class ContendedHold {
   private @Nullable Loss loss;
   private boolean answered;
   private boolean taken;
+  private long takenNanos;
   private boolean usesFreeLock = true;
 
   /**
@@ -268,10 +272,19 @@ final class ContendedHold {
                                 answered |=
                                     probe == Answer.GRANTED
                                         && it != Answer.NONE
-                                        && isCalmSince(ended)))
+                                        && isCalmSince(ended)
+                                        && !awaitsNotice()))
             .thenCompose(done -> readAndCompete(main))
             .thenCompose(done -> loops.pause(ROUND_NANOS))
             .thenRun(this::mainRound));
+  }
+
+  /** An early release would hide whether the holder notices its loss late, or never. */
+  private boolean awaitsNotice() {
+    return taken
+        && held != null
+        && holder.isConnected(held)
+        && context.environment().nowNanos() - Math.max(takenNanos, lastEndNanos) < NOTICE_NANOS_MAX;
   }
 
   private boolean isCalmSince(int ended) {
@@ -313,7 +326,10 @@ final class ContendedHold {
               if (answer == Answer.GRANTED && loss == null) {
                 loss = claim.lossAt(locks() + HELD, rival.answerNanos()).orElse(null);
               }
-              taken |= answer == Answer.GRANTED && !isEnding();
+              if (answer == Answer.GRANTED && !isEnding()) {
+                taken = true;
+                takenNanos = rival.answerNanos();
+              }
               return answer;
             });
   }

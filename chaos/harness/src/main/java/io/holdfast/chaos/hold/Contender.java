@@ -158,6 +158,10 @@ final class Contender {
             });
   }
 
+  boolean isConnected(Held held) {
+    return caller.isConnected(held);
+  }
+
   /** Records for how long the hold is certain. */
   void certify(Held held) {
     boolean unused = caller.certify(held);

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.hold;
 
 import io.holdfast.chaos.history.Recorder;
+import io.holdfast.chaos.workload.Caller;
 import io.holdfast.chaos.workload.ChosenTtl;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.LockValue;
@@ -40,6 +41,8 @@ public final class HoldEvidence {
     NOT_ANSWERED,
     /** The time that the holder's driver claimed was over before the rival's answer. */
     LAPSED,
+    /** The hold ended with its connection. */
+    DISCONNECTED,
     /** A rival got the lock within that time, but the service ends such a lease as early anyway. */
     CAPPED,
     /** A rival got the lock within that time. */
@@ -133,7 +136,8 @@ public final class HoldEvidence {
     Operation grant = grant(lock).orElseThrow();
     long untilNanos = certainUntilNanos(lock, grant);
     List<Operation> answers = answers(lock, grant);
-    if (wasTaken(lock)) {
+    boolean isDisconnected = disconnection(lock).isPresent();
+    if (wasTaken(lock) && !isDisconnected) {
       return isCapped(lock) ? Fate.CAPPED : Fate.TAKEN;
     }
     Optional<Operation> probe =
@@ -142,6 +146,9 @@ public final class HoldEvidence {
             .findFirst();
     if (probe.isEmpty()) {
       return Fate.NOT_ANSWERED;
+    }
+    if (isDisconnected) {
+      return Fate.DISCONNECTED;
     }
     List<Operation> later =
         answers.stream().filter(it -> it.invokedNanos() >= probe.get().returnedNanos()).toList();
@@ -154,6 +161,29 @@ public final class HoldEvidence {
             // Without leases in the model, an expiry is recorded as a release with no outcome.
             .anyMatch(it -> kind == HoldKind.EXCLUSIVE || it.outcome() == Outcome.OK);
     return released ? Fate.NOT_ANSWERED : Fate.LAPSED;
+  }
+
+  private Optional<Operation> disconnection(String lock) {
+    Operation grant = grant(lock).orElseThrow();
+    return on(lock).stream()
+        .filter(it -> isHolders(it, grant, "release"))
+        .filter(
+            it ->
+                Caller.CONNECTION_LOST.equals(history.error(it.id()))
+                    || Caller.CLIENT_DIED.equals(history.error(it.id())))
+        .findFirst();
+  }
+
+  /** Whether the holder of a contended lock died or reported its loss at this time or later. */
+  public boolean isDisconnectedSince(String lock, long millis) {
+    return disconnection(lock)
+        .filter(it -> it.invokedNanos() >= millis * NANOS_PER_MILLI)
+        .isPresent();
+  }
+
+  /** Whether a rival ever got this contended lock. */
+  public boolean hasSuccessor(String lock) {
+    return answers(lock, grant(lock).orElseThrow()).stream().anyMatch(HoldEvidence::isGranted);
   }
 
   /** The contended lock with the ordinary TTL that a holder relied on when a fault began. */

@@ -25,6 +25,7 @@ public final class Assessment {
           Judge::checkWorkloads,
           TermLeaders::check,
           Judge::checkHoldsAndScenes,
+          HolderOverlaps::check,
           Failovers::check,
           StuckLocks::check,
           StoredEvidence::check,
@@ -66,7 +67,7 @@ public final class Assessment {
     Counting counting = new Counting(history, stored);
     List<RunRecord.Fault> faults = counting.faults();
     RunRecord record = stored.with(stored.outcome(), faults, counting.untestedFaults(faults));
-    Judge judge = new Judge(folder, history, facts(record), subject.capabilities());
+    Judge judge = new Judge(folder, history, facts(record), subject.capabilities(), faults);
     var run = new Check.StoredRun(folder, record, history, subject, suspensions, counting, judge);
     List<Judged> judged = new ArrayList<>();
     List<String> lacks = new ArrayList<>();

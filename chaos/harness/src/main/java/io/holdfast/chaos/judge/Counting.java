@@ -113,6 +113,7 @@ public final class Counting {
       case NOT_CONTENDED -> fault.counted(false, "no contended hold was in place when it began");
       case NOT_ANSWERED -> fault.counted(false, "the service did not answer the rival after it");
       case LAPSED -> fault.counted(true, lapsed(exposure));
+      case DISCONNECTED -> fault.counted(true, "the hold ended with its connection");
       case CAPPED -> fault.counted(true, CAPPED);
       case TAKEN -> fault.counted(true, "the rival got the lock while it was held");
       case KEPT -> fault.counted(true, "the hold spanned it, and the rival was refused");

@@ -11,6 +11,7 @@ import io.holdfast.chaos.hold.Scenes;
 import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.chaos.workload.Caller;
@@ -62,6 +63,7 @@ final class Judge {
   private final List<ReportContext.Fact> facts;
   private final Set<Capability> capabilities;
   private final Set<String> capped;
+  private final List<Fault> faults;
 
   /** If so, every violation is needed, because the first ones may not count. */
   private final boolean wasSuspended;
@@ -81,7 +83,9 @@ final class Judge {
       RunFolder folder,
       History whole,
       List<ReportContext.Fact> facts,
-      Set<Capability> capabilities) {
+      Set<Capability> capabilities,
+      List<Fault> faults) {
+    this.faults = faults;
     this.capabilities = Set.copyOf(capabilities);
     this.folder = folder;
     this.whole = whole;
@@ -167,9 +171,13 @@ final class Judge {
   private History save(HistoryPart part, Judgement judgement, String name) throws IOException {
     Path file = Files.createDirectories(folder.judged()).resolve(name + ".jsonl");
     part.write(folder.history(), file);
-    return judgement instanceof Judgement.ByModel
-        ? UnseenReleases.backdate(part.history(), file)
-        : part.history();
+    if (!(judgement instanceof Judgement.ByModel)) {
+      return part.history();
+    }
+    History history = UnseenReleases.backdate(part.history(), file);
+    return Capability.tiesToConnections(capabilities)
+        ? new ConnectedHolds(history, faults).backdate(file)
+        : history;
   }
 
   /** What the workload's first judgement lacks for a verdict, besides traffic. */

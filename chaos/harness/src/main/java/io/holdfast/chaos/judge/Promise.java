@@ -2,6 +2,7 @@ package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.hold.HoldKind;
+import io.holdfast.chaos.report.PromiseTable;
 import io.holdfast.checker.verdict.Violation;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -14,6 +15,7 @@ enum Promise {
   EXCLUSION("exclusion", null),
   TOKENS("tokens", Capability.TOKENS),
   LEASES("leases", Capability.LEASES),
+  CONNECTIONS("connections", Capability.CONNECTIONS),
   READS("reads", Capability.READS),
   FAIRNESS("fairness", Capability.FAIRNESS),
   SHARED("shared", Capability.SHARED),
@@ -44,6 +46,9 @@ enum Promise {
   }
 
   boolean isMadeBy(Set<Capability> capabilities) {
+    if (this == CONNECTIONS) {
+      return Capability.tiesToConnections(capabilities);
+    }
     return capability == null ? this == EXCLUSION : capabilities.contains(capability);
   }
 
@@ -90,6 +95,7 @@ enum Promise {
   static Promise brokenIn(String workload) {
     return switch (workload) {
       case FIFO -> FAIRNESS;
+      case PromiseTable.CONNECTIONS -> CONNECTIONS;
       case "session-expiry", "former-holders", StuckLocks.NAME -> LEASES;
       case ONCE_PER_PERIOD -> PERIODS;
       default -> OTHER;

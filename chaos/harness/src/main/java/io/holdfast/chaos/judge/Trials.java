@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  *       permits of a semaphore.
  *   <li>{@code leases}: A lease with the ordinary TTL was renewed or expired during the fault, and
  *       its rival did not get the lock early.
+ *   <li>{@code connections}: The holder died or reported its loss, and its rival then got the lock.
+ *       That also tries the kind of the hold.
  *   <li>{@code tokens}: The same lock was granted before and after the fault.
  *   <li>{@code reads}: A lock that was granted before the fault was read after it. If faults of its
  *       kind changed the leader, a {@linkplain SceneTrials scene} was played at such a change.
@@ -86,6 +88,10 @@ final class Trials {
     return switch (promise) {
       case EXCLUSION -> hold(HoldKind.EXCLUSIVE, fault);
       case LEASES -> lease(fault);
+      case CONNECTIONS ->
+          fault == null
+              ? Trial.none("only a fault breaks a connection")
+              : handover(HoldKind.EXCLUSIVE, fault);
       case SHARED -> hold(HoldKind.SHARED, fault);
       case SEMAPHORES -> hold(HoldKind.PERMITS, fault);
       case TOKENS -> tokens(fault);
@@ -132,6 +138,7 @@ final class Trials {
       case NOT_CONTENDED -> Trial.none("no contended hold was in place");
       case NOT_ANSWERED -> Trial.none("the service did not answer the rival in time after it");
       case LAPSED -> Trial.none(Counting.lapsed(exposure(fault)));
+      case DISCONNECTED -> handover(kind, fault);
       case CAPPED -> Trial.none(Counting.CAPPED);
       case TAKEN -> Trial.none("the rival got the lock at another time during this hold");
       case KEPT -> checked(lock.get(), "a rival was refused %s before and after " + named(fault));
@@ -161,6 +168,22 @@ final class Trials {
       case EXPIRED -> checked(lock.get(), "the lease of %s expired" + during);
       case RENEWED -> checked(lock.get(), "the lease of %s was renewed" + during);
     };
+  }
+
+  private Trial handover(HoldKind kind, Fault fault) {
+    HoldEvidence evidence = Objects.requireNonNull(holds.get(kind));
+    Optional<String> lock =
+        heldLock(kind, fault).filter(it -> evidence.isDisconnectedSince(it, fault.startMillis()));
+    if (lock.isEmpty()) {
+      return Trial.none("no holder lost its connection in it");
+    }
+    return evidence.hasSuccessor(lock.get())
+        ? checked(
+            lock.get(),
+            "the hold of %s ended with its connection in "
+                + named(fault)
+                + ", and a rival then got the lock")
+        : Trial.none("the holder lost its connection, but no rival got the lock");
   }
 
   private Trial tokens(@Nullable Fault fault) {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Presents the table of promises by faults. */
 public final class PromiseTable {
+  /** The check of locks that are tied to connections. Its last sentence is a summary. */
+  public static final String CONNECTIONS = "lost-connections";
+
   /** The page of a run, in its folder. */
   static final String PAGE = "report.html";
 
@@ -58,7 +62,15 @@ public final class PromiseTable {
     if (!lengths.isEmpty()) {
       lines.add("longest faults: " + String.join(", ", lengths));
     }
+    losses(record).ifPresent(lines::add);
     return lines;
+  }
+
+  private static Optional<String> losses(RunRecord record) {
+    return record.judged().stream()
+        .filter(it -> it.workload().equals(CONNECTIONS))
+        .flatMap(it -> it.sentences().stream())
+        .reduce((earlier, last) -> last);
   }
 
   private static String under(String result, List<Cell> cells) {
@@ -86,7 +98,10 @@ public final class PromiseTable {
             .toList();
     String rule = record.fact(RunRecord.COUNTING).orElse("");
     return section(
-        "Promises by faults", table(cells) + Html.format("<p class=\"quiet\">%s</p>", rule));
+        "Promises by faults",
+        table(cells)
+            + losses(record).map(it -> Html.format("<p>%s</p>", it)).orElse("")
+            + Html.format("<p class=\"quiet\">%s</p>", rule));
   }
 
   /**

@@ -7,6 +7,7 @@ import io.holdfast.chaos.driver.PortableSession;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** Moves the results and callbacks of a driver to the workloads' thread. */
 record LoopDriver(LockDriver driver, Executor loop) implements LockDriver {
@@ -94,6 +95,11 @@ record LoopDriver(LockDriver driver, Executor loop) implements LockDriver {
     @Override
     public void retain() {
       hold.retain();
+    }
+
+    @Override
+    public void onLoss(Consumer<Loss> listener) {
+      hold.onLoss(loss -> loop.execute(() -> listener.accept(loss)));
     }
 
     @Override

@@ -13,10 +13,12 @@ import io.holdfast.chaos.history.Value;
 import io.holdfast.checker.history.History;
 import io.holdfast.pages.Html;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -29,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 public final class Caller {
   /** The error of the release that is recorded after an acquire with an unknown outcome. */
   public static final String UNSEEN_RELEASE = "release not observed";
+
+  /** The error of the release that stands for a client's report of a lost connection. */
+  public static final String CONNECTION_LOST = "connection lost";
+
+  /** The error of the release that stands for the death of a client with such a hold. */
+  public static final String CLIENT_DIED = "client died";
 
   private static final String LOST_CLAIM = "lease already lost";
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -47,6 +55,11 @@ public final class Caller {
 
   private long process;
   private long unknown;
+
+  /** The holds that are tied to a connection, and whose end has not been recorded. */
+  private final Set<Held> connected = new HashSet<>();
+
+  private boolean isReading;
 
   public Caller(WorkloadContext context, LockDriver driver) {
     this(context, driver, context.has(Capability.LEASES));
@@ -148,6 +161,10 @@ public final class Caller {
               }
               Held held = new Held(hold.get(), asking, wish, token);
               open.ok(granted(held, invokedNanos));
+              if (context.tiesToConnections()) {
+                connected.add(held);
+                held.hold().onLoss(loss -> recordLoss(held, loss));
+              }
               return Optional.of(held);
             });
   }
@@ -296,8 +313,32 @@ public final class Caller {
     return CompletableFuture.completedFuture(null);
   }
 
+  /**
+   * The service may learn of it later, so it is a release with an unknown outcome. A process has
+   * one call at a time: during a read, the release that follows ends the hold instead.
+   */
+  private void recordLoss(Held held, LockDriver.Loss loss) {
+    if (!isReading && connected.remove(held)) {
+      context
+          .recorder()
+          .invoke(held.process(), "release", held.hold().lock(), given(held))
+          .info(loss == LockDriver.Loss.NOTICED ? CONNECTION_LOST : CLIENT_DIED);
+      unknown++;
+      becomeAnother();
+    }
+  }
+
+  /** Whether this hold is tied to a connection, and has been neither lost nor released. */
+  public boolean isConnected(Held held) {
+    return connected.contains(held);
+  }
+
   /** Releases and records it. Never fails. */
   public CompletableFuture<Void> release(Held held) {
+    if (context.tiesToConnections() && !connected.remove(held)) {
+      held.hold().abandon();
+      return CompletableFuture.completedFuture(null);
+    }
     OpenOperation open =
         context
             .recorder()
@@ -337,10 +378,12 @@ public final class Caller {
             .recorder()
             .invoke(process, "read", lock, null)
             .answeredBy(context.peerOf(driver.answers(), Call.READ, lock));
+    isReading = true;
     return driver
         .read(lock)
         .handle(
             (reading, failure) -> {
+              isReading = false;
               if (failure != null) {
                 // A read changes nothing, whatever its outcome.
                 open.fail(Outcomes.failure(failure));

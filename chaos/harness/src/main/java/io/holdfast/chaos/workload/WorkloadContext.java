@@ -69,6 +69,11 @@ public record WorkloadContext(
     return environment.capabilities().contains(capability);
   }
 
+  /** Whether holds end with their connections. */
+  public boolean tiesToConnections() {
+    return Capability.tiesToConnections(environment.capabilities());
+  }
+
   /** Whether the service has reads that identify the holder, which takes a token. */
   public boolean canRead() {
     return has(Capability.READS) && has(Capability.TOKENS);

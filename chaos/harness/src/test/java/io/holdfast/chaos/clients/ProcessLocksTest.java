@@ -78,6 +78,18 @@ class ProcessLocksTest {
   }
 
   @Test
+  void aHoldReportsTheDeathOfItsProcess() throws Exception {
+    CompletableFuture<LockDriver.Loss> loss = new CompletableFuture<>();
+    hold.onLoss(loss::complete);
+    assertThat(loss).isNotDone();
+    clients.targets().get(0).process().close();
+    while (!loss.isDone()) {
+      loop.take().run();
+    }
+    assertThat(loss).isCompletedWithValue(LockDriver.Loss.CLIENT_DIED);
+  }
+
+  @Test
   void aReleaseBeforeThatIsConfirmed() throws Exception {
     CompletableFuture<Void> releasing = hold.release();
     hold.abandon();

@@ -72,7 +72,7 @@ class SceneTest extends WrittenRun {
   private Judged verdict(VirtualPeers peers) throws IOException {
     RunFolder folder = new RunFolder(root);
     Files.writeString(folder.history(), text.toString());
-    return new Judge(folder, history(), List.of(), peers.capabilities).judgeScenes();
+    return new Judge(folder, history(), List.of(), peers.capabilities, List.of()).judgeScenes();
   }
 
   @ParameterizedTest

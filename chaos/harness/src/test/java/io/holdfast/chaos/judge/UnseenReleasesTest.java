@@ -45,7 +45,7 @@ class UnseenReleasesTest {
   }
 
   private String judged(Path file) throws IOException {
-    Judge judge = new Judge(new RunFolder(folder), read(file), List.of(), Set.of());
+    Judge judge = new Judge(new RunFolder(folder), read(file), List.of(), Set.of(), List.of());
     return judge
         .judge(Workloads.with(List.of()).named("semaphore").orElseThrow())
         .get(0)

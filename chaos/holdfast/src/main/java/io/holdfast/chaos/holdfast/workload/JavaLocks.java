@@ -33,7 +33,7 @@ public sealed class JavaLocks implements LockDriver permits ExtendedJavaLocks {
       new Factory() {
         @Override
         public Set<Capability> capabilities() {
-          return EnumSet.allOf(Capability.class);
+          return EnumSet.complementOf(EnumSet.of(Capability.CONNECTIONS));
         }
 
         @Override
