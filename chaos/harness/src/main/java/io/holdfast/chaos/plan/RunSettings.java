@@ -53,7 +53,7 @@ public record RunSettings(
   }
 
   /** Whether the peers run on machines that belong to the user. */
-  boolean isOnHosts() {
+  public boolean isOnHosts() {
     return on.equals(HostTestbed.ON);
   }
 

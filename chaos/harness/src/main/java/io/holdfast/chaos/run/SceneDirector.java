@@ -1,6 +1,8 @@
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.clients.Daemons;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.history.UnplayedScene;
 import io.holdfast.chaos.hold.Scene;
 import io.holdfast.chaos.hold.Scenes;
 import io.holdfast.chaos.nemesis.Aim;
@@ -57,12 +59,14 @@ final class SceneDirector {
   private final RunClock clock;
   private final Scenes scenes;
   private final boolean isPinned;
+  private final boolean isOnHosts;
   private CompletableFuture<Void> rehearsal = CompletableFuture.completedFuture(null);
   private int playedQuietly;
   private boolean isHalted;
 
   SceneDirector(RunSettings settings, Episode.Stage stage, RunClock clock, Problems problems) {
     this.clock = clock;
+    this.isOnHosts = settings.isOnHosts();
     this.successorMillisMax = Outlasting.millis(settings).orElse(STEP_MILLIS_MAX);
     this.isPinned = settings.driver().staysAtOnePeer();
     this.scenes =
@@ -192,6 +196,10 @@ final class SceneDirector {
         cutOff == 0
             ? ""
             : ", and resumed it " + Captions.count(cutOff, "time") + " while it was cut off";
+    String cutFailure = made.getFirst().cutFailure;
+    if (cutOff == 0 && cutFailure != null) {
+      new UnplayedScene("resumed leader", cutFailure).record(clock.recorder());
+    }
     String seen = "another peer granted a lock during " + granted + " of them";
     stage.say(planned.nemesis() + " ended; " + what + "; " + seen);
     String verified = made.getLast().error == null ? seen : null;
@@ -208,7 +216,10 @@ final class SceneDirector {
     private final long writeMicros;
     private final Optional<Nemesis> cut;
     private ServerExits.@Nullable Window cutWindow;
+    private CompletableFuture<Optional<Exception>> cutting =
+        CompletableFuture.completedFuture(Optional.empty());
     private boolean wasCutOff;
+    private @Nullable String cutFailure;
     private boolean isSeen;
 
     Deposal(Nemesis nemesis, Optional<Nemesis> cut, int leader, Scene scene, long writeMicros) {
@@ -230,9 +241,9 @@ final class SceneDirector {
       scene.faultBegins();
       TimeUnit.MICROSECONDS.sleep(writeMicros);
       if (cut.isPresent()) {
-        // Before the pause, or the successor's messages could wait in the leader's sockets.
+
         cutWindow = stage.recovery().exits().open(cut.get(), peer -> true);
-        cluster.links().cut(Partition.oneWay(leader, "the leader", cluster.peers(), true).cuts());
+        beginCut();
       }
       if (nemesis.scope() == Scope.LINKS) {
         cluster.links().cut(Partition.oneWay(leader, "the leader", cluster.peers(), false).cuts());
@@ -241,10 +252,41 @@ final class SceneDirector {
       }
     }
 
+    /**
+     * A cut long before the pause lets the leader step down, and one long after it lets the
+     * successor's messages into its sockets. On a host each takes a few connections, so they are
+     * made at once.
+     */
+    private void beginCut() throws IOException {
+      Partition inbound = Partition.oneWay(leader, "the leader", cluster.peers(), true);
+      cutting =
+          CompletableFuture.supplyAsync(
+              () -> {
+                try {
+                  cluster.links().cut(inbound.cuts());
+                  return Optional.empty();
+                } catch (IOException | InterruptedException | RuntimeException e) {
+                  return Optional.of(e);
+                }
+              },
+              task -> Daemons.start("chaos-cut", task));
+      if (!isOnHosts) {
+        awaitCut();
+      }
+    }
+
+    private void awaitCut() throws IOException {
+      Optional<Exception> failure = cutting.join();
+      if (failure.isPresent()) {
+        throw new IOException(failure.get().getMessage(), failure.get());
+      }
+    }
+
     @Override
     void whileInPlace(Nemesis.Injection injection, List<Integer> targets)
         throws IOException, InterruptedException {
       scene.faultIsInPlace();
+      awaitCut();
       boolean unused = await(scene.played(), successorMillisMax);
       TimeUnit.MILLISECONDS.sleep(ARRIVAL_MILLIS);
       try {
@@ -261,6 +303,7 @@ final class SceneDirector {
       if (window == null) {
         return;
       }
+      var unusedFailure = cutting.join();
       try {
         if (isSeen && error == null && scene.played().getNow(false)) {
           wasCutOff = true;
@@ -292,9 +335,11 @@ final class SceneDirector {
       playedQuietly +=
           isSeen && error == null && voidWhy == null && scene.played().getNow(false) ? 1 : 0;
       isHalted = hasLostPeer;
+      if (cut.isPresent() && !wasCutOff) {
+        cutFailure = error == null ? "no other peer took over in time" : error;
+      }
       if (cut.isPresent() && error != null) {
         // If anything of it remains, the deadline for recovery shows that.
-        stage.say("the leader could not be resumed inside a partition: " + error);
 
         error = null;
         isHalted = true;
