@@ -64,6 +64,7 @@ final class FaultDriver implements AutoCloseable {
   private ToLongFunction<Planned> rounds = planned -> 0;
   private long limitMillis = Long.MAX_VALUE;
   private Supplier<Optional<Scene>> scenes = Optional::empty;
+  private Optional<Rejoining> rejoining = Optional.empty();
 
   FaultDriver(
       ClusterUnderTest cluster,
@@ -132,6 +133,19 @@ final class FaultDriver implements AutoCloseable {
   void limit(Draft draft, long endMillis) {
     rounds = draft::roundOf;
     limitMillis = endMillis;
+  }
+
+  /**
+   * Waits for the peers before and after each fault that outlasts. Call it before {@link #start}.
+   */
+  void allowFor(Rejoining peers) {
+    rejoining = Optional.of(peers);
+  }
+
+  private void awaitRejoining(Planned planned) throws InterruptedException {
+    if (planned.outlasts() && rejoining.isPresent()) {
+      rejoining.get().await(stage.halted()::get);
+    }
   }
 
   private boolean isTooLate(Planned planned) {
@@ -225,7 +239,9 @@ final class FaultDriver implements AutoCloseable {
           // Catching up would leave the peers no time to recover.
           dropped.addAndGet(series.size());
         } else {
+          awaitRejoining(planned);
           runSeries(series, shared);
+          awaitRejoining(planned);
         }
       }
     } catch (InterruptedException stoppedEarly) {

@@ -97,7 +97,7 @@ final class Phases {
     LongSupplier limit =
         () ->
             Math.max(RECOVERY_MILLIS_MIN, workloads.leaseDeadline().toMillis())
-                + Outlasting.millis(settings).orElse(0L);
+                + Outlasting.millis(settings).map(it -> it + Rejoining.WAIT_MILLIS_MAX).orElse(0L);
     recovery = new Recovery(cluster, probe, exits, clock::nowMillis, limit, progress);
     long wait = FaultDriver.RECOVERY_MILLIS_MAX;
     driver =
@@ -184,6 +184,13 @@ final class Phases {
 
   private void injectFaults(Draft draft) throws IOException, InterruptedException {
     FaultPlan plan = draft.plan().withTraffic();
+    if (hasLocks()
+        && settings.driver().staysAtOnePeer()
+        && plan.faults().stream().anyMatch(Planned::outlasts)) {
+      Rejoining rejoining = new Rejoining(clock, settings.load());
+      rejoining.watch(cluster.peers());
+      driver.allowFor(rejoining);
+    }
     long limit = settings.timeLimit().toMillis();
     long quiet = draft.plan().scenes().stream().mapToLong(Planned::lastsMillis).sum();
     long began = clock.nowMillis();
