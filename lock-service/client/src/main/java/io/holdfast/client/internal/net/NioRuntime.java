@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +42,10 @@ public final class NioRuntime implements ClientRuntime {
   private final Thread thread;
   private final SerialTasks tasks;
   private final ByteBuffer readBuffer = ByteBuffer.allocateDirect(READ_BUFFER_BYTES);
-  private final RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
+
+  /** Not a generator that is seeded once: copies of a process snapshot would draw equal nonces. */
+  private final RandomGenerator random = new SecureRandom();
+
 
   /** Only inside tasks. */
   private final PriorityQueue<Timer> timers = new PriorityQueue<>();
