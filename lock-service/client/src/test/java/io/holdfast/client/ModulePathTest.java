@@ -50,6 +50,28 @@ class ModulePathTest {
         .contains("add 'requires com.fasterxml.jackson.core;'");
   }
 
+  @Test
+  void aCallNamesAJacksonThatIsTooOld() throws Exception {
+    Path older =
+        Files.writeString(
+            folder.resolve("PackageVersion.java"),
+            """
+        package com.fasterxml.jackson.core.json;
+        import com.fasterxml.jackson.core.Version;
+        public class PackageVersion {
+          public static final Version VERSION = new Version(2, 15, 4, null, "", "");
+          public static void main(String[] arguments) throws Exception {
+            io.holdfast.client.HoldfastClient.connect("localhost:1").lock("a").tryAcquire();
+          }
+        }
+        """);
+    String path = folder + File.pathSeparator + System.getProperty("java.class.path");
+    tool("javac", "-proc:none", "-cp", path, "-d", folder.toString(), older.toString());
+
+    assertThat(java("-cp", path, "com.fasterxml.jackson.core.json.PackageVersion"))
+        .containsPattern("UnavailableException.*needs jackson-core 2.16 or later.* has 2.15.4");
+  }
+
   private String jarOf(Class<?> type, String module) throws Exception {
     Path place = Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     if (!Files.isDirectory(place)) {
@@ -66,11 +88,13 @@ class ModulePathTest {
     Path main = Files.writeString(folder.resolve("Main.java"), MAIN);
     String classes = folder.resolve("classes").toString();
     tool("javac", "-p", path, "-d", classes, module.toString(), main.toString());
+    return java("-p", path + File.pathSeparator + classes, "--module=app/app.Main");
+  }
+
+  private static String java(String option, String path, String main) throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     Process application =
-        new ProcessBuilder(java, "-p", path + File.pathSeparator + classes, "-m", "app/app.Main")
-            .redirectErrorStream(true)
-            .start();
+        new ProcessBuilder(java, option, path, main).redirectErrorStream(true).start();
     return new String(application.getInputStream().readAllBytes(), UTF_8);
   }
 

@@ -1,5 +1,7 @@
 package io.holdfast.client.internal.net;
 
+import com.fasterxml.jackson.core.Version;
+import com.fasterxml.jackson.core.json.PackageVersion;
 import io.holdfast.client.spi.Connector;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class NioConnector implements Connector {
   /** Far more than the endpoints that a client uses at one time. */
   private static final int ENDPOINTS_MAX = 1_024;
+
+  private static final int JACKSON_MINOR_MIN = 16;
 
   private final NioRuntime runtime;
   private final Runnable refreshCredentials;
@@ -41,7 +45,15 @@ public final class NioConnector implements Connector {
   public Connection connect(String address, Listener listener) {
     int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     NioConnection connection = new NioConnection(runtime, address, listener);
-    resolve(connection, listener, host(address), port, nextAttempt(address));
+    Version jackson = PackageVersion.VERSION;
+    if (jackson.getMinorVersion() < JACKSON_MINOR_MIN) { // The codec would fail to link.
+      String why =
+          "the client needs jackson-core 2.%s or later, but the class path has %s"
+              .formatted(JACKSON_MINOR_MIN, jackson);
+      runtime.execute(() -> connection.fail(why));
+    } else {
+      resolve(connection, listener, host(address), port, nextAttempt(address));
+    }
     return connection;
   }
 

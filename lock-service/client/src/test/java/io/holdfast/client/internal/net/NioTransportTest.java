@@ -19,6 +19,7 @@ import io.holdfast.fixtures.Identity;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -379,5 +380,15 @@ class NioTransportTest {
   private static SSLContext selfSigned(Path directory) throws Exception {
     Identity own = Identity.create(directory, "own");
     return own.trustedBy(own);
+  }
+
+  @Test
+  void noncesComeFromTheSourceThatPlatformsReseedAfterASnapshot() {
+    NioRuntime own = NioRuntime.start("nonces");
+    try {
+      assertThat(own.random()).isInstanceOf(SecureRandom.class);
+    } finally {
+      own.close();
+    }
   }
 }
