@@ -1,6 +1,7 @@
 """A session never has more requests unanswered than the service remembers."""
 
 import asyncio
+import time
 from concurrent.futures import Future
 
 from scripted_peer import TIMEOUT
@@ -38,3 +39,26 @@ class WindowTest(ScriptedTest):
         releasing.result(TIMEOUT)
         self.assertEqual(self.grant(2)["lock"], "b")
         held.result(TIMEOUT)
+
+    def test_a_new_request_does_not_pass_one_that_has_just_got_its_turn(self) -> None:
+        session = self.lease()._holds[0].session
+
+        async def ask(name: str) -> None:
+            with session.numbered_call("acquire", lock=name) as call:
+                await session.call(call, time.monotonic() + TIMEOUT)
+
+        async def race() -> None:
+            window = [session.open_number() for _ in range(REMEMBERED)]
+            earlier = asyncio.create_task(ask("earlier"))
+            await asyncio.sleep(0)
+            for number in window:
+                session.close_number(number)
+            await ask("later")
+            await earlier
+
+        racing = asyncio.run_coroutine_threadsafe(race(), session.link.loop)
+        requests = [self.peer.expect("acquire") for _ in range(2)]
+        for request in requests:
+            self.peer.answer(request)
+        racing.result(TIMEOUT)
+        self.assertEqual([it["lock"] for it in requests], ["earlier", "later"])

@@ -192,6 +192,8 @@ class _TlsFiles:
         trusted, rejected = _pem.authorities(_read(ca), partial(self._warn, ca))
         context = ssl.create_default_context(cadata=trusted)
         context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # An intermediate CA suffices.
+        # The default from Python 3.13 refuses a CA without key usage, which the other clients take.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         if rejected:
             with _pem.as_file(rejected) as file:  # `cadata` takes no trust settings.
                 context.load_verify_locations(file)

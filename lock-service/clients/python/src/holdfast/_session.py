@@ -66,6 +66,8 @@ class Session:
         self._unanswered: dict[int, asyncio.Future[None]] = {}
         """Each future is done when its request is inside the window, and so may be sent."""
         self._lowest = 1
+        self._unsent: dict[int, asyncio.Future[None]] = {}
+        """The turns that calls wait for, oldest first."""
         link.loop.spawn(self._keep_alive(connection))
         link.loop.spawn(self._watch_clock())
 
@@ -277,7 +279,7 @@ class Session:
     ) -> tuple[Message, Connection]:
         """With a `scope` of its own, the call outlasts the local end of the session."""
         if turn := self._unanswered.get(call.number):
-            await first(turn, self.ended, until=deadline)
+            await self._await_turn(call.number, turn, deadline)
             if not turn.done() and not self.ended.done():
                 raise self.link.timed_out(False)
         reply, connection = await self.link.call(call, deadline, scope or self)
@@ -285,6 +287,18 @@ class Session:
             self.end("session-ended")
             raise SessionEndedError
         return reply, connection
+
+    async def _await_turn(self, number: int, turn: "asyncio.Future[None]", deadline: float) -> None:
+        """Also lets earlier calls go first that have their turn but have yet to resume."""
+        self._unsent[number] = turn
+        try:
+            await first(turn, self.ended, until=deadline)
+            while (oldest := next(iter(self._unsent), number)) < number:
+                if not self._unsent[oldest].done():
+                    break
+                await asyncio.sleep(0)
+        finally:
+            self._unsent.pop(number, None)
 
     async def pause(self) -> None:
         """Waits before clean-up that failed is tried again."""
