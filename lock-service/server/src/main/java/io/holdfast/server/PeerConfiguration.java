@@ -149,6 +149,7 @@ final class PeerConfiguration {
     limits.put(Limit.SESSIONS, (long) config.get(ConfigKeys.LIMIT_SESSIONS));
     limits.put(Limit.LOCKS, (long) config.get(ConfigKeys.LIMIT_LOCKS));
     limits.put(Limit.WAITERS_PER_LOCK, (long) config.get(ConfigKeys.LIMIT_WAITERS_PER_LOCK));
+    limits.put(Limit.LOCKS_PER_REQUEST, (long) config.get(ConfigKeys.LIMIT_LOCKS_PER_REQUEST));
     long perSession = config.get(ConfigKeys.LIMIT_LOCKS_PER_SESSION);
     limits.put(Limit.HOLDS_PER_SESSION, perSession);
     limits.put(Limit.WAITS_PER_SESSION, perSession);

@@ -369,6 +369,12 @@ public final class ConfigKeys {
           integer(1, 1_000_000),
           10_000,
           "Maximum number of locks that one session holds or waits for.");
+  public static final ConfigKey<Integer> LIMIT_LOCKS_PER_REQUEST =
+      defaulted(
+          "limit.locks-per-request",
+          integer(1, Limits.LOCKS_PER_ACQUIRE_MAX),
+          64,
+          "Maximum number of locks in one multi-lock acquire.");
   public static final ConfigKey<Integer> LIMIT_WAITERS_PER_LOCK =
       defaulted(
           "limit.waiters-per-lock",

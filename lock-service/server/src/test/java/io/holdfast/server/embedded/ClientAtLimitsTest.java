@@ -232,4 +232,19 @@ class ClientAtLimitsTest {
       assertExceeds(watching, "limit.watches-per-connection");
     }
   }
+
+  @ParameterizedTest
+  @CsvSource({"100", "255"})
+  void aMultiLockOfTheLongestNamesReachesItsConfiguredLimit(int limit) throws Exception {
+    IntFunction<String[]> names =
+        count ->
+            IntStream.range(0, count)
+                .mapToObj(it -> (100 + it) + "\"".repeat(509))
+                .toArray(String[]::new);
+    try (EmbeddedPeer peer = start("locks-per-request", limit, 100)) {
+      assertExceeds(
+          peer.client().locks(names.apply(limit + 1)).acquireAsync(TIMEOUT), "locksPerRequest");
+      assertThat(peer.client().acquireAll(names.apply(limit)).leases()).hasSize(limit);
+    }
+  }
 }
