@@ -9,7 +9,8 @@ import java.util.List;
  * @param schedule for people, without the zone; empty if it is unknown
  * @param nextMillis when the next period begins
  * @param dueMillis when the next first attempt is or was due; a retry can be late before that
- * @param lateMillis that time plus the grace
+ * @param lateMillis that time plus the grace; while a retry is late, its period's beginning plus
+ *     the grace
  * @param periods oldest first; empty unless the request has a {@link JobFilter}
  */
 public record JobStatus(

@@ -72,7 +72,7 @@ final class RepairJobCommand extends OneCallCommand<Reply.JobRepaired> {
   }
 
   private static boolean wasInTrouble(long periodMillis, JobStatus job) {
-    long graceMillis = job.lateMillis() - job.dueMillis();
+    long graceMillis = Math.max(0, job.lateMillis() - job.dueMillis()); // A retry is late earlier.
     boolean isLate =
         job.dueMillis() != 0 && periodMillis + graceMillis <= System.currentTimeMillis();
     return isLate

@@ -1,10 +1,13 @@
 package io.holdfast.service;
 
+import io.holdfast.api.JobState;
 import io.holdfast.api.JobStatus;
 import io.holdfast.api.JobTiming;
 import io.holdfast.api.Lengths;
 import io.holdfast.api.PeriodEntry;
 import io.holdfast.api.PeriodOutcome;
+import io.holdfast.api.Run;
+import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Schedule;
 import io.holdfast.locks.JobHealth;
 import io.holdfast.locks.JobView;
@@ -47,12 +50,16 @@ record JobTimeline(JobView job, @Nullable Schedule calendar, long nowMillis) {
 
   JobStatus status(JobHealth health, boolean withPeriods) {
     long due = health.dueMillis();
+    Run last = job.record().lastAttempt();
+    // A late retry is late for its own period, however far off the next one is.
+    boolean isLateRetry = health.state() == JobState.LATE && last.outcome() != RunOutcome.SUCCEEDED;
+    long graceFrom = isLateRetry ? last.periodMillis() : due;
     return new JobStatus(
         health.state(),
         schedule(job.timing()),
         nextMillis(),
         due,
-        due == 0 ? 0 : due + job.timing().graceMillis(),
+        graceFrom == 0 ? 0 : graceFrom + job.timing().graceMillis(),
         withPeriods
             ? entries().stream().map(it -> new JobStatus.Period(it, count(it))).toList()
             : List.of());

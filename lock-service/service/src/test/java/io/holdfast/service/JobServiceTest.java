@@ -80,6 +80,7 @@ class JobServiceTest {
     on.end(retry, 1);
     assertThat(on.status().state()).isEqualTo(JobState.LATE);
     assertThat(on.status().dueMillis()).isEqualTo(naming.equals("cron") ? MONDAY + 24 * HOUR : 0);
+    assertThat(on.status().lateMillis()).isEqualTo(MONDAY + 5 * MINUTE);
     on.client.awaitEvent(Event.Granted.class);
     assertThat(on.status().state()).isEqualTo(JobState.LATE);
     on.end(on.client.call(Reply.Granted.class, standby), 0);
