@@ -158,7 +158,7 @@ final class MembershipRequests {
   /** A refused addition names the field {@code peer} only if that id can never be used again. */
   private @Nullable PeerId retiredPeer(Request request) {
     return request instanceof Request.AddMember add
-        ? parse(add.peer()).filter(configuration().retired()::contains).orElse(null)
+        ? parse(add.peer()).filter(id -> configuration().retired().contains(id)).orElse(null)
         : null;
   }
 
