@@ -56,12 +56,23 @@ final class Competition<L> {
 
   /** The result for the application; empty if the lock was not granted in time. */
   private Optional<L> joined(List<? extends Holding> cores) {
-    if (cores.size() == 1) { // Spares the usual case a stream.
-      return Optional.of(join.apply(List.of(lease(cores.get(0)))));
+    return joined(cores, false);
+  }
+
+  /**
+   * @param onCaller whether this is the thread of a blocking acquire
+   */
+  private Optional<L> joined(List<? extends Holding> cores, boolean onCaller) {
+    if (cores.isEmpty()) {
+      return Optional.empty();
     }
-    return cores.isEmpty()
-        ? Optional.empty()
-        : Optional.of(join.apply(cores.stream().map(this::lease).toList()));
+    // Spares the usual case a stream.
+    List<Lease> leases =
+        cores.size() == 1 ? List.of(lease(cores.get(0))) : cores.stream().map(this::lease).toList();
+    if (onCaller) {
+      context.listeners().acquired(leases);
+    }
+    return Optional.of(join.apply(leases));
   }
 
   /** Why the period was not granted, once the result is empty; null if the service has not said. */
@@ -84,7 +95,7 @@ final class Competition<L> {
     }
     Attempt attempt = new Attempt(begun);
     attempt.begin();
-    return joined(Calls.join(attempt.found));
+    return joined(Calls.join(attempt.found), true);
   }
 
   Optional<L> await() throws InterruptedException {
@@ -98,7 +109,7 @@ final class Competition<L> {
     Attempt attempt = new Attempt(begun);
     attempt.begin();
     try {
-      return joined(context.calls().get(attempt.found));
+      return joined(context.calls().get(attempt.found), true);
     } catch (InterruptedException interrupted) {
       context.calls().inside(attempt::abandon);
       throw interrupted;
@@ -133,7 +144,7 @@ final class Competition<L> {
       if (local != null) {
         observed.granted(List.of(local));
       }
-      this.hit = local == null ? null : join.apply(List.of(lease(local)));
+      this.hit = local == null ? null : joined(List.of(local), waiter != null).orElseThrow();
     }
 
     /**

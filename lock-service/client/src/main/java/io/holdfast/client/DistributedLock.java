@@ -27,7 +27,8 @@ public final class DistributedLock implements PlainLockSource {
       Calls calls,
       ThreadHolds threadHolds,
       @Nullable SessionCore session,
-      @Nullable LockObserver observer) {}
+      @Nullable LockObserver observer,
+      AcquireListeners listeners) {}
 
   private static final int NAME_CHARS_SHOWN = 80;
 

@@ -17,11 +17,13 @@ import io.holdfast.client.spi.ClientRuntime;
 import io.holdfast.client.spi.Connector;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +68,9 @@ public final class HoldfastClient implements AutoCloseable {
             settings,
             cache,
             it -> new ClientCore(runtime, connector, settings, telling));
-    this.context = new DistributedLock.Context(calls, new ThreadHolds(), null, observer);
+    this.context =
+        new DistributedLock.Context(
+            calls, new ThreadHolds(), null, observer, new AcquireListeners());
   }
 
   /**
@@ -183,9 +187,24 @@ public final class HoldfastClient implements AutoCloseable {
         (SessionCore it) -> session(it));
   }
 
+  /**
+   * Adds a listener that gets each lease of a blocking acquire, on the acquiring thread and before
+   * the call returns or its work begins. For frameworks that relate locks to the state of a thread,
+   * such as its transaction. What it throws is logged and changes nothing.
+   */
+  public void addAcquireListener(Consumer<Lease> listener) {
+    context.listeners().add(Objects.requireNonNull(listener, "listener"));
+  }
+
+  /** Undoes {@link #addAcquireListener}. */
+  public void removeAcquireListener(Consumer<Lease> listener) {
+    context.listeners().remove(listener);
+  }
+
   private Session session(SessionCore session) {
     return new Session(
-        new DistributedLock.Context(calls, new ThreadHolds(), session, context.observer()),
+        new DistributedLock.Context(
+            calls, new ThreadHolds(), session, context.observer(), context.listeners()),
         session);
   }
 

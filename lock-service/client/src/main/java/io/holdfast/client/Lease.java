@@ -130,6 +130,11 @@ public final class Lease implements AutoCloseable {
     return released;
   }
 
+  /** Whether all leases that {@linkplain #share share} the hold were released before any loss. */
+  public boolean isHoldReleased() {
+    return !core.isHeld() && core.loss() == null;
+  }
+
   /** For how long the lock is certainly held without a further keep-alive. Never waits. */
   public Duration remaining() {
     return released ? Duration.ZERO : Duration.ofNanos(core.remainingNanos());
@@ -260,6 +265,36 @@ public final class Lease implements AutoCloseable {
     }
     return calls.<Reply, Void>async(
         completion -> release(millis, completion), reply -> done(), this::exception);
+  }
+
+  /**
+   * Releases the lock at the end of its work, as {@link DistributedLock#run} does. For frameworks.
+   * It waits as {@link #close()} does, or for the request timeout if it keeps the lock. A release
+   * without an answer is no failure, and is retried in the background.
+   *
+   * @param keepFor see {@link DistributedLock#keepFor}; zero frees the lock
+   * @throws LeaseLostException if the lease is invalid now, or the service reports its loss
+   */
+  public void finish(Duration keepFor) {
+    LeaseLostException lost = new FinalRelease(List.of(this), keepFor).await();
+    if (lost != null) {
+      throw lost;
+    }
+  }
+
+  /** As {@link #finish}, without waiting. */
+  public CompletableFuture<Void> finishAsync(Duration keepFor) {
+    CompletableFuture<Void> finished = new CompletableFuture<>();
+    new FinalRelease(List.of(this), keepFor)
+        .then(
+            lost -> {
+              if (lost == null) {
+                finished.complete(done());
+              } else {
+                finished.completeExceptionally(lost);
+              }
+            });
+    return finished;
   }
 
   /**
@@ -422,12 +457,21 @@ public final class Lease implements AutoCloseable {
         keepMillis,
         completion.onFailure(
             failure -> {
-              lapsed |= isGone(failure);
+              lapsed |= isGone(failure) && !isMerelyUnanswered(failure);
               // The lock is still held if the service refuses to keep it.
               if (keepMillis > 0 && !isGone(failure)) {
                 released &= !core.isHeld();
               }
             }));
+  }
+
+  /**
+   * A session that ends here after the work says nothing about it, but a period needs its record.
+   */
+  private boolean isMerelyUnanswered(CallFailure failure) {
+    return failure.kind() == CallFailure.Kind.SESSION_LOST
+        && core.session().hasEndedLocally()
+        && core.attempt() == null;
   }
 
   boolean hasLapsed() {

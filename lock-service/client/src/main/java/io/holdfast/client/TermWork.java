@@ -31,6 +31,19 @@ public interface TermWork {
     return true;
   }
 
+  /**
+   * Whether a resignation releases the lock at once instead of after {@link #stop}, so that the
+   * next leader's work can overlap with this one. Read once.
+   */
+  default boolean resignsAtOnce() {
+    return false;
+  }
+
+  /** A sentence for the error that is logged if the work is slow to stop, or none. Read once. */
+  default String slowStopAdvice() {
+    return "";
+  }
+
   /** Called if the term ends while {@link #start} runs, unless that method itself has resigned. */
   default void cancel(LossReason reason) {}
 

@@ -52,6 +52,9 @@ final class WorkTerm implements Term {
   /** See {@link TermWork#isSupervised}. */
   private volatile boolean supervised = true;
 
+  private volatile boolean resignsAtOnce;
+  private volatile String slowStopAdvice = "";
+
   /** Guarded by this, as the next two. At first, the term and its preparation. */
   private int steps = 2;
 
@@ -87,6 +90,8 @@ final class WorkTerm implements Term {
           Lease lease = new Lease(calls, won, this::leaseReleased);
           TermWork work = factory.apply(new Leadership(lease, this), this);
           supervised = work.isSupervised();
+          resignsAtOnce = work.resignsAtOnce();
+          slowStopAdvice = work.slowStopAdvice();
           Call scheduling = () -> work.schedule(() -> start(work));
           if (supervised) {
             scheduling.run();
@@ -165,6 +170,10 @@ final class WorkTerm implements Term {
   /** Inside the core. */
   private void leaseReleased() {
     doubted = true;
+    if (resignsAtOnce) { // That leaves the work's lease as the last user, whose caller gets the
+      // answer.
+      hold.release(0, Ignored.INSTANCE);
+    }
     background.execute(this::beginResignation);
   }
 
@@ -175,7 +184,9 @@ final class WorkTerm implements Term {
 
   /** The wait for the work is limited, because its stop may be waiting for the caller. */
   void resign(Lease lease) {
-    if (supervised) {
+    if (resignsAtOnce) {
+      resignBy(lease::release);
+    } else if (supervised) {
       if (isLost()) {
         throw lease.lost();
       }
@@ -190,18 +201,19 @@ final class WorkTerm implements Term {
 
   void resignQuietly(Lease lease) {
     resignBy(lease::close);
-    if (canBeAwaited() && !isLost()) {
+    if (!resignsAtOnce && canBeAwaited() && !isLost()) {
       calls.awaitBriefly(released);
     }
   }
 
   /** Unsupervised work is not interrupted, so the end of its lease may be all that it sees. */
   private void resignBy(Runnable releaseOfLease) {
+    boolean releases = !supervised || resignsAtOnce;
     // A release ends the term too, but on another thread, which would cancel the caller.
-    if (supervised || threads.contains(Thread.currentThread())) {
+    if (!releases || threads.contains(Thread.currentThread())) {
       beginResignation();
     }
-    if (!supervised) {
+    if (releases) {
       releaseOfLease.run();
     }
   }
@@ -302,10 +314,11 @@ final class WorkTerm implements Term {
     if (!stopped.isDone()) {
       log(
           Level.ERROR,
-          "has not stopped %d ms after the end of its term. Until it does, %s; restart this process if the work hangs"
+          "has not stopped %d ms after the end of its term. Until it does, %s; restart this process if the work hangs%s"
               .formatted(
                   calls.requestTimeoutNanos() / 1_000_000,
-                  isLost() ? "this instance does not campaign" : "no other instance can lead"),
+                  won.isHeld() ? "no other instance can lead" : "this instance does not campaign",
+                  won.isHeld() && !slowStopAdvice.isEmpty() ? ". " + slowStopAdvice : ""),
           null);
     }
   }

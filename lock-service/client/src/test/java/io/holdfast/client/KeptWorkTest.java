@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Work under {@code keepFor}, when the service does not simply agree. */
 class KeptWorkTest {
@@ -106,5 +108,19 @@ class KeptWorkTest {
     assertThat(client.lock("x").runIfFree(Lease::close)).isFalse();
     assertThat(log.lines)
         .containsExactly("the work was skipped: lock 'x' is in use, or kept after an earlier run");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NOT_HOLDER", "SESSION_EXPIRED"})
+  void aLossThatTheServiceReportsAtTheReleaseFailsTheCall(ErrorCode loss) {
+    CompletableFuture<String> result = workUntilItsRelease();
+    script.line().answer(Request.Release.class, Reply.Failed.of(loss, "gone"));
+    if (loss == ErrorCode.NOT_HOLDER) {
+      script.line().answer(Request.GetLock.class, Reply.Failed.of(ErrorCode.FORBIDDEN, "no"));
+    }
+    assertThat(result)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withCauseInstanceOf(LeaseLostException.class);
   }
 }

@@ -355,6 +355,11 @@ public final class SessionCore {
     }
   }
 
+  /** Whether it has ended without the service saying so. */
+  public boolean hasEndedLocally() {
+    return state == State.ENDED && loss != Loss.SESSION_ENDED;
+  }
+
   void endedAtService() {
     end(Loss.SESSION_ENDED, CallFailure.sessionLost("the service ended session " + id));
   }

@@ -46,7 +46,6 @@ public final class NioRuntime implements ClientRuntime {
   /** Not a generator that is seeded once: copies of a process snapshot would draw equal nonces. */
   private final RandomGenerator random = new SecureRandom();
 
-
   /** Only inside tasks. */
   private final PriorityQueue<Timer> timers = new PriorityQueue<>();
 
