@@ -1,11 +1,8 @@
 package io.holdfast.shedlock;
 
 import io.holdfast.client.CurrentLease;
-import io.holdfast.client.InvalidRequestException;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
-import io.holdfast.client.OutcomeUnknownException;
-import io.holdfast.client.UnavailableException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
@@ -60,21 +57,12 @@ final class LeaseLock extends AbstractSimpleLock {
   protected void doUnlock() {
     scope.close();
     try {
-      lease.release(stillToKeep());
+      lease.finish(stillToKeep());
     } catch (LeaseLostException lost) {
       LOG.log(
           Level.WARNING,
           "the job continued without its lock, possibly concurrently with another run: "
               + lost.getMessage());
-    } catch (InvalidRequestException notKept) {
-      lease.close();
-      LOG.log(
-          Level.WARNING, "the lock is released without lockAtLeastFor: " + notKept.getMessage());
-    } catch (OutcomeUnknownException | UnavailableException unheard) {
-      LOG.log(
-          Level.WARNING,
-          "the lock is released later, at the latest when the session ends: "
-              + unheard.getMessage());
     }
   }
 

@@ -4,9 +4,11 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.LockNames;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
+import org.springframework.scheduling.TaskScheduler;
 
 /**
  * Locks of Holdfast for Spring Integration: for threads, reentrant, fair. A lock is held until it
@@ -19,6 +21,7 @@ public final class HoldfastLockRegistry
 
   private final HoldfastClient client;
   private final String prefix;
+  private volatile boolean renewsAutomatically;
 
   /**
    * @param prefix before the key of each lock, for instance {@code "integration/"}
@@ -34,7 +37,20 @@ public final class HoldfastLockRegistry
    */
   @Override
   public RegistryLock obtain(Object lockKey) {
-    return new RegistryLock(client.lock(LockNames.of(prefix, lockKey)).asLock());
+    return new RegistryLock(client.lock(LockNames.of(prefix, lockKey)).asLock(), this::holdTime);
+  }
+
+  /**
+   * Locks that are taken or renewed from now on do not end at their time to live. The session's
+   * keep-alives renew them, so the scheduler gets no task.
+   */
+  @Override
+  public void setRenewalTaskScheduler(@Nullable TaskScheduler renewalTaskScheduler) {
+    renewsAutomatically = renewalTaskScheduler != null;
+  }
+
+  private Duration holdTime(Duration ttl) {
+    return renewsAutomatically ? NO_END : ttl;
   }
 
   /** Does nothing: the registry keeps nothing for locks that are free. */
@@ -52,14 +68,15 @@ public final class HoldfastLockRegistry
   }
 
   /**
-   * The lock is held for so long from now.
+   * The lock is held for so long from now, unless it is {@linkplain #setRenewalTaskScheduler
+   * renewed automatically}.
    *
    * @throws IllegalStateException if the calling thread does not hold it
    */
   @Override
   public void renewLock(Object lockKey, Duration ttl) {
     try {
-      obtain(lockKey).lease().endAfter(ttl);
+      obtain(lockKey).lease().endAfter(holdTime(ttl));
     } catch (IllegalMonitorStateException | LeaseLostException notHeld) {
       throw new IllegalStateException("cannot renew: " + notHeld.getMessage(), notHeld);
     }

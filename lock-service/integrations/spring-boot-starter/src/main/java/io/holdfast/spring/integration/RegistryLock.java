@@ -6,13 +6,19 @@ import io.holdfast.client.ThreadLock;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
+import java.util.function.UnaryOperator;
 import org.springframework.integration.support.locks.DistributedLock;
 
 /** A lock of the registry. */
 public final class RegistryLock implements DistributedLock {
   private final ThreadLock lock;
+  private final UnaryOperator<Duration> holdTime;
 
-  RegistryLock(ThreadLock lock) {
+  /**
+   * @param holdTime for how long a lock with a time to live is held
+   */
+  RegistryLock(ThreadLock lock, UnaryOperator<Duration> holdTime) {
+    this.holdTime = holdTime;
     this.lock = lock;
   }
 
@@ -45,7 +51,7 @@ public final class RegistryLock implements DistributedLock {
 
   private void endAfter(Duration ttl) {
     try {
-      lease().endAfter(ttl);
+      lease().endAfter(holdTime.apply(ttl));
     } catch (RuntimeException failed) {
       try {
         lock.unlock();
@@ -82,13 +88,21 @@ public final class RegistryLock implements DistributedLock {
   }
 
   /**
+   * The last unlock waits as {@link Lease#finish} does.
+   *
    * @throws io.holdfast.client.LeaseLostException if the lock was lost before; another holder may
    *     have had it
    * @throws IllegalMonitorStateException if the calling thread does not hold the lock
    */
   @Override
   public void unlock() {
-    lock.unlock();
+    try {
+      if (lock.getHoldCount() == 1) {
+        lease().finish(Duration.ZERO);
+      }
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
  * The situations of Spring Integration's tests for its ZooKeeper registry, asked of ours. Those
@@ -207,5 +208,22 @@ class HoldfastLockRegistryTest {
         .isInstanceOf(InterruptedException.class);
     lock.unlock();
     assertFree("orders");
+  }
+
+  @Test
+  void withARenewalSchedulerALockOutlastsItsTimeToLive() throws Exception {
+    RegistryLock obtainedBefore = registry.obtain("a");
+    registry.setRenewalTaskScheduler(new ThreadPoolTaskScheduler());
+    obtainedBefore.lock(MINUTE);
+    assertThat(registry.obtain("b").tryLock(MINUTE, MINUTE)).isTrue();
+    registry.obtain("c").lock();
+    registry.renewLock("c", MINUTE);
+    holdfast.advance(MINUTE.multipliedBy(3));
+
+    for (String key : List.of("a", "b", "c")) {
+      assertThat(elsewhere.obtain(key).tryLock()).as(key).isFalse();
+      registry.obtain(key).unlock();
+      assertFree(key);
+    }
   }
 }
