@@ -26,6 +26,7 @@
 
   <properties>
     <coroutines.version>1.10.2</coroutines.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
     <hibernate-validator.version>9.1.6.Final</hibernate-validator.version>
     <reactor.version>3.9.1</reactor.version>
     <resilience4j.version>2.4.0</resilience4j.version>

@@ -19,6 +19,7 @@
     <spring.version>6.2.19</spring.version>
     <reactor.version>3.7.19</reactor.version>
     <spring-security.version>6.5.11</spring-security.version>
+    <hibernate.version>6.6.53.Final</hibernate.version>
     <hibernate-validator.version>8.0.3.Final</hibernate-validator.version>
   </properties>
 
@@ -99,6 +100,18 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <version>${spring.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <version>${hibernate.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -87,6 +87,18 @@
       <artifactId>liquibase-core</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <version>${spring.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <version>${hibernate.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- For 'holdfast.endpoints=in-memory' in the tests of applications, which add it themselves. -->
     <dependency>
       <groupId>io.holdfast</groupId>

@@ -62,7 +62,15 @@ final class KotlinWork {
             .toAbsolutePath()
             .normalize();
     if (!Files.exists(folder.resolve("compiled"))) {
-      Path source = Files.writeString(Files.createDirectories(folder).resolve("Work.kt"), SOURCE);
+compile(folder, SOURCE);
+      Files.createFile(folder.resolve("compiled"));
+    }
+    return new URLClassLoader(new URL[] {folder.toUri().toURL()}, KotlinWork.class.getClassLoader())
+        .loadClass("Suspending");
+  }
+
+static void compile(Path folder, String code) throws IOException {
+      Path source = Files.writeString(Files.createDirectories(folder).resolve("Work.kt"), code);
       ExitCode exit =
           new K2JVMCompiler()
               .exec(
@@ -78,9 +86,5 @@ final class KotlinWork {
                   folder.toString(),
                   source.toString());
       assertThat(exit).isEqualTo(ExitCode.OK);
-      Files.createFile(folder.resolve("compiled"));
-    }
-    return new URLClassLoader(new URL[] {folder.toUri().toURL()}, KotlinWork.class.getClassLoader())
-        .loadClass("Suspending");
-  }
+}
 }

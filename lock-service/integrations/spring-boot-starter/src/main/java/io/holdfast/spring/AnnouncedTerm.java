@@ -29,7 +29,8 @@ final class AnnouncedTerm implements TermWork {
       RunningCalls calls,
       CompletableFuture<?> started,
       BooleanSupplier running,
-      boolean supervised) {}
+      boolean supervised,
+      boolean resignsAtOnce) {}
 
   private final Application application;
   private final String election;
@@ -115,6 +116,19 @@ final class AnnouncedTerm implements TermWork {
   @Override
   public boolean isSupervised() {
     return application.supervised();
+  }
+
+  @Override
+  public boolean resignsAtOnce() {
+    return application.resignsAtOnce();
+  }
+
+  @Override
+  public String slowStopAdvice() {
+    return resignsAtOnce()
+        ? ""
+        : "With holdfast.resign-at-once=true, resign() releases the lock without waiting for the"
+            + " listeners, whose work can then overlap with the next leader's";
   }
 
   @Override

@@ -33,6 +33,7 @@ final class Claim implements Guard.Request {
   private final List<String> names;
   private final Guard.Enclosing enclosing;
   private final List<Failed> failedBefore;
+  private final Runnable staleReadCheck;
   private final Map<String, Hold.Part> parts = new HashMap<>();
   private final List<TransactionHolds.Idle> borrowed = new ArrayList<>();
 
@@ -42,17 +43,18 @@ final class Claim implements Guard.Request {
     this.names = names;
     this.enclosing = enclosing;
     this.failedBefore = instance.failures().of(names);
+    this.staleReadCheck = instance.traps().beforeAcquire(plan.method());
   }
 
   @Override
   public Optional<Hold> admit() throws InterruptedException {
     try {
       String[] missing = shareHeld();
-      Optional<List<Lease>> acquired = acquire(missing, plan.waitFor());
+      Optional<List<Lease>> acquired = UpdateTraps.byGuard(() -> acquire(missing, plan.waitFor()));
       List<Failed> failed = acquired.isEmpty() ? failedHolds() : List.of();
       if (!failed.isEmpty()) {
         Hold.await(requireEnded(failed));
-        acquired = acquire(missing, Duration.ZERO);
+        acquired = UpdateTraps.byGuard(() -> acquire(missing, Duration.ZERO));
       }
       return acquired.isPresent() ? Optional.of(settle(acquired.get())) : skip();
     } catch (InterruptedException | RuntimeException failure) {
@@ -223,6 +225,9 @@ final class Claim implements Guard.Request {
             names.stream().map(name -> Objects.requireNonNull(parts.get(name))).toList(),
             plan.keepAfterFailure(),
             it -> it.leases().forEach(lease -> lease.onLost(why -> it.lose())));
+    if (!acquired.isEmpty()) {
+      hold.onEntered(staleReadCheck);
+    }
     if (plan.oncePerPeriod()) {
       hold.allowGivingBack();
     }

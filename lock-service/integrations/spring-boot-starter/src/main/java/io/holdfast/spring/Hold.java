@@ -1,6 +1,5 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.InvalidRequestException;
 import io.holdfast.client.JobRun;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
@@ -39,13 +38,13 @@ final class Hold {
   private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
   private final CompletableFuture<Boolean> released = new CompletableFuture<>();
   private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> entered = new CompletableFuture<>();
   private final Activity activity = new Activity();
   private final Turns turns = new Turns();
   private final Progress progress = new Progress();
   private final boolean keepsAfterFailure;
 
   private volatile @Nullable Thread caller;
-  private volatile boolean entered;
   private volatile boolean cancelled;
   private volatile boolean keeps = true;
 
@@ -96,10 +95,15 @@ final class Hold {
 
   /** The call has passed all other advice. */
   void enter() {
-    entered = true;
+    entered.complete(true);
     progress.begin();
     succeededLate = false;
     undone = false;
+  }
+
+  /** The listener runs on the method's thread, before its first run. */
+  void onEntered(Runnable listener) {
+    CompletableFuture<Void> unused = entered.thenRun(listener);
   }
 
   /** If advice had given up on this run, the work is done although the call has failed. */
@@ -156,7 +160,7 @@ final class Hold {
   }
 
   private void endWithoutSuccess() {
-    if (!entered || !keepsAfterFailure) {
+    if (!entered.isDone() || !keepsAfterFailure) {
       keeps = false;
     }
   }
@@ -280,7 +284,9 @@ final class Hold {
     if (parts.size() == 1) {
       Part part = parts.get(0);
       try {
-        if (recordsSuccess(part)) {
+        if (!part.endsPeriod) {
+          part.lease.finish(keepFor(part));
+        } else if (recordsSuccess(part)) {
           part.lease.succeed();
         } else {
           releaseWithoutSuccess(part);
@@ -300,10 +306,10 @@ final class Hold {
   private void releaseWithoutSuccess(Part part) {
     warnIfReleasedByWork(part);
     try {
-      if (givesBack(part)) {
-        part.lease.giveBack();
+      if (progress.hasBegun()) {
+        part.lease.release();
       } else {
-        part.lease.release(keepFor(part));
+        part.lease.giveBack();
       }
     } catch (RuntimeException failure) {
       notReleased(part.lease, failure);
@@ -312,21 +318,16 @@ final class Hold {
 
   /** A success that may be unrecorded is thrown, unlike a release that is merely late. */
   private boolean recordsSuccess(Part part) {
-    return part.endsPeriod && progress.hasSucceeded() && !part.lease.isReleased();
+    return progress.hasSucceeded() && !part.lease.isReleased();
   }
 
   private void warnIfReleasedByWork(Part part) {
-    if (part.endsPeriod
-        && progress.hasSucceeded()
+    if (progress.hasSucceeded()
         && part.lease.reportedOutcome().orElse(null) == JobRun.Outcome.FAILED) {
       warnOfFailure(
           part.lease,
           "the method released or closed its own lease, so the period can run again. Leave the release to @HoldfastLock");
     }
-  }
-
-  private boolean givesBack(Part part) {
-    return part.endsPeriod && !progress.hasBegun();
   }
 
   /** For a user without a caller, who could be told of a loss. */
@@ -374,11 +375,14 @@ final class Hold {
   }
 
   private CompletableFuture<?> release(Part part) {
+    if (!part.endsPeriod) {
+      return part.lease.finishAsync(keepFor(part));
+    }
     if (recordsSuccess(part)) {
       return part.lease.succeedAsync();
     }
     warnIfReleasedByWork(part);
-    return (givesBack(part) ? part.lease.giveBackAsync() : part.lease.releaseAsync(keepFor(part)))
+    return (progress.hasBegun() ? part.lease.releaseAsync() : part.lease.giveBackAsync())
         .handle(
             (done, failure) -> {
               if (failure != null) {
@@ -395,10 +399,6 @@ final class Hold {
           "lock '%s' is released later, at the latest when the session ends: %s"
               .formatted(lease.lock(), failure.getMessage()));
       return;
-    }
-    if (failure instanceof InvalidRequestException) {
-      // A peer that refuses keepFor leaves the lock held.
-      CompletableFuture<Void> unused = lease.releaseAsync();
     }
     throw failure;
   }

@@ -33,18 +33,19 @@ public final class HoldfastElections implements SmartLifecycle {
 
   /** Elections that are decided by a client's locks. */
   public HoldfastElections(Supplier<HoldfastClient> client, ApplicationEventPublisher publisher) {
-    this(client, publisher, new RunningCalls(Duration.ZERO), false);
+    this(client, publisher, new RunningCalls(Duration.ZERO), false, false);
   }
 
   HoldfastElections(
       Supplier<HoldfastClient> client,
       ApplicationEventPublisher publisher,
       RunningCalls calls,
-      boolean supervised) {
+      boolean supervised,
+      boolean resignsAtOnce) {
     this.client = client;
     this.application =
         new AnnouncedTerm.Application(
-            new Announcer(publisher), calls, started, () -> running, supervised);
+            new Announcer(publisher), calls, started, () -> running, supervised, resignsAtOnce);
   }
 
   /** Stands for an election, from now on or from the start of the application. */

@@ -40,7 +40,8 @@ public class HoldfastGuards {
         client::getObject,
         publisher,
         running,
-        environment.getProperty("holdfast.supervised-elections", Boolean.class, false));
+        environment.getProperty("holdfast.supervised-elections", Boolean.class, false),
+        environment.getProperty("holdfast.resign-at-once", Boolean.class, false));
   }
 
   @Bean(RunningCalls.BEAN)
@@ -77,7 +78,8 @@ public class HoldfastGuards {
             placeholders(beans),
             shared.skips(),
             beans.getBean(ScheduledJobs.BEAN, ScheduledJobs.class),
-            beans.getBean(Standbys.BEAN, Standbys.class)),
+            beans.getBean(Standbys.BEAN, Standbys.class),
+            beans.getBean(UpdateTraps.BEAN, UpdateTraps.class)),
         shared,
         ORDER);
   }
@@ -107,6 +109,12 @@ public class HoldfastGuards {
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static ScheduledJobs holdfastScheduledJobs(ConfigurableListableBeanFactory beans) {
     return new ScheduledJobs(beans);
+  }
+
+  @Bean(UpdateTraps.BEAN)
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static UpdateTraps holdfastUpdateTraps() {
+    return new UpdateTraps();
   }
 
   @Bean(Standbys.BEAN)

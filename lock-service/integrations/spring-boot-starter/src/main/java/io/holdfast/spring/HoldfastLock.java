@@ -7,6 +7,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * The method runs under a lock. The lock is acquired before transactions begin and released after
@@ -14,7 +15,8 @@ import java.lang.annotation.Target;
  * completes; a publisher or a suspend function from subscription to its end.
  *
  * <p>The method finds its fencing token by {@link CurrentLease#get}. If it has a parameter of type
- * {@link Lease}, callers pass null there and the method gets the lease.
+ * {@link Lease}, callers pass null there and the method gets the lease. A controller or message
+ * listener cannot have that parameter, because its framework would try to bind it.
  *
  * <p>If the lease is lost while the method runs, its work may overlap with that of another holder.
  * Then the caller gets a {@link io.holdfast.client.LeaseLostException} when the method returns.
@@ -73,6 +75,7 @@ import java.lang.annotation.Target;
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
+@Reflective(LockNameHints.class)
 public @interface HoldfastLock {
   /**
    * The lock's name, for instance {@code "orders/{id}"}. Braces contain an expression (SpEL) over

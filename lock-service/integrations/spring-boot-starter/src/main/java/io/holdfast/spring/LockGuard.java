@@ -40,7 +40,8 @@ final class LockGuard implements Guard<HoldfastLock> {
       Set<Hold> asynchronous,
       FailedHolds failures,
       HoldfastSkips skips,
-      Standbys standbys) {}
+      Standbys standbys,
+      UpdateTraps traps) {}
 
   private final Instance instance;
   private final UnaryOperator<String> placeholders;
@@ -52,9 +53,11 @@ final class LockGuard implements Guard<HoldfastLock> {
       UnaryOperator<String> placeholders,
       HoldfastSkips skips,
       ScheduledJobs jobs,
-      Standbys standbys) {
+      Standbys standbys,
+      UpdateTraps traps) {
     this.instance =
-        new Instance(client, ConcurrentHashMap.newKeySet(), new FailedHolds(), skips, standbys);
+        new Instance(
+            client, ConcurrentHashMap.newKeySet(), new FailedHolds(), skips, standbys, traps);
     this.placeholders = placeholders;
     this.jobs = jobs;
   }

@@ -23,11 +23,14 @@ final class ThreadTransaction implements TransactionSynchronization {
     this.hold = hold;
   }
 
+  static boolean isActive() {
+    return TransactionSynchronizationManager.isSynchronizationActive()
+        && TransactionSynchronizationManager.isActualTransactionActive();
+  }
+
   /** Does nothing without a transaction. */
   static void enlist(Hold hold) {
-    if (TransactionSynchronizationManager.isSynchronizationActive()
-        && TransactionSynchronizationManager.isActualTransactionActive()
-        && hold.retain()) {
+    if (isActive() && hold.retain()) {
       TransactionSynchronizationManager.registerSynchronization(new ThreadTransaction(hold));
       TransactionHolds.ofThread().add(hold);
     }

@@ -10,16 +10,25 @@ import java.util.concurrent.ConcurrentHashMap;
  * borrows one instead of waiting for it, one call at a time. Safe for use by many threads.
  */
 final class TransactionHolds {
-  private static final ThreadLocal<TransactionHolds> OF_THREAD =
-      ThreadLocal.withInitial(TransactionHolds::new);
+  /** An empty map of the JDK does not pin the class loader of a redeployed application. */
+  private static final ThreadLocal<Map<String, Idle>> OF_THREAD =
+      ThreadLocal.withInitial(ConcurrentHashMap::new);
 
   record Idle(Hold hold, Hold.Part part) {}
 
-  private final Map<String, Idle> byLock = new ConcurrentHashMap<>();
+  private final Map<String, Idle> byLock;
+
+  TransactionHolds() {
+    this(new ConcurrentHashMap<>());
+  }
+
+  private TransactionHolds(Map<String, Idle> byLock) {
+    this.byLock = byLock;
+  }
 
   /** Spans the suspended transactions of the thread too. */
   static TransactionHolds ofThread() {
-    return OF_THREAD.get();
+    return new TransactionHolds(OF_THREAD.get());
   }
 
   void add(Hold hold) {

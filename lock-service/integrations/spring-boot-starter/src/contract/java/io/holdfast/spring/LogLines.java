@@ -8,10 +8,15 @@ import java.util.logging.Logger;
 
 /** Collects what the starter logs, as level and message, until it is closed. */
 public final class LogLines extends Handler implements AutoCloseable {
-  private final Logger logger = Logger.getLogger("io.holdfast.spring");
+  private final Logger logger;
   private final List<String> lines = new CopyOnWriteArrayList<>();
 
   public LogLines() {
+ this("io.holdfast.spring");
+ }
+
+ LogLines(String name) {
+ logger = Logger.getLogger(name);
     logger.addHandler(this);
   }
 
