@@ -97,6 +97,7 @@ jobs:
           - nightly-proxies
           - nightly-periods
           - nightly-elections
+          - nightly-updates
           - nightly-machines
           - nightly-fault-defects
           - nightly-plain-defects

@@ -14,6 +14,7 @@
     <module>guarded-table</module>
     <module>leader</module>
     <module>migration</module>
+    <module>protect-update</module>
     <module>scheduled-job</module>
     <module>unit-test</module>
   </modules>

@@ -45,7 +45,7 @@ class QuotesTest {
     List<String> unknown = new ArrayList<>();
     int quotes = 0;
     for (Page page : Page.all()) {
-      if (!page.name().startsWith("docs/integrations/")) {
+      if (!page.name().matches("docs/(integrations|tutorials)/.*")) {
         continue;
       }
       for (String quote : QUOTE.matcher(page.text()).results().map(it -> it.group(1)).toList()) {

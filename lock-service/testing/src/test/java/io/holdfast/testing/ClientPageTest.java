@@ -42,6 +42,7 @@ class ClientPageTest {
       import io.holdfast.client.*;
       import io.holdfast.testing.*;
       import java.nio.file.*;
+      import java.sql.*;
       import java.time.*;
       import java.util.concurrent.*;
       import javax.net.ssl.*;
@@ -57,6 +58,10 @@ class ClientPageTest {
         Worker worker = new Worker() { public void pause() {} public void stop() {} };
         Scheduler scheduler = new Scheduler() { public void start(long token, Runnable onFailure) {} public void stop() {} };
         Jdbc jdbc = (sql, values) -> 1;
+        interface DataSource { Connection getConnection() throws SQLException; }
+        DataSource dataSource = () -> (Connection) java.lang.reflect.Proxy.newProxyInstance(
+            Snippet.class.getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, values) -> null);
+        long id = 7;
         String newState = "paid";
         String token = "secret";
         Executor executor = Runnable::run;
@@ -82,6 +87,10 @@ class ClientPageTest {
         }
 
         static void transfer(long one, long other) {}
+        static void inTransaction(Runnable work) { work.run(); }
+        static long readBalance(Connection connection, long id) { return 0; }
+        static void writeBalance(Connection connection, long id, long balance, long token) {}
+        static void callSupplier() {}
         static void poll(long token) {}
         static void show(Object what) {}
         static void log(Object what) {}

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.testing.InMemoryHoldfast;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -231,6 +234,28 @@ abstract class GuardContract {
       assertThatThrownBy(() -> guard.admit(connection, "orders/42", 1))
           .isInstanceOf(IllegalStateException.class)
           .hasMessageContaining("begin a transaction");
+    }
+  }
+
+  @Test
+  void theFencedUpdateOfTheManualRefusesOnlyAnOlderToken() throws Exception {
+    List<String> printed =
+        Files.readAllLines(Path.of("../../../docs/clients.md")).stream()
+            .dropWhile(line -> !line.equals("```sql"))
+            .map(line -> line.replace(";", ""))
+            .toList();
+    String update = printed.get(2).replaceAll(":[a-z]+", "?");
+    try (Connection connection = database.connect()) {
+      Sql.update(connection, "create table orders (id integer primary key, state varchar(9))");
+      Sql.update(connection, "insert into orders values (42, 'new')");
+      Sql.update(connection, printed.get(1));
+
+      assertThat(Sql.update(connection, update, "paid", 2, 42, 2))
+          .as("a row from before the column")
+          .isOne();
+      assertThat(Sql.update(connection, update, "paid", 2, 42, 2)).as("a repeated write").isOne();
+      assertThat(Sql.update(connection, update, "late", 1, 42, 1)).isZero();
+      connection.rollback();
     }
   }
 }
