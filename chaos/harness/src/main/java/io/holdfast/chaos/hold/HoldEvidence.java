@@ -174,10 +174,11 @@ public final class HoldEvidence {
         .findFirst();
   }
 
-  /** Whether the holder of a contended lock died or reported its loss at this time or later. */
-  public boolean isDisconnectedSince(String lock, long millis) {
+  /** Whether the holder of a contended lock died or reported its loss between these times. */
+  public boolean isDisconnectedBetween(String lock, long fromMillis, long toMillis) {
     return disconnection(lock)
-        .filter(it -> it.invokedNanos() >= millis * NANOS_PER_MILLI)
+        .map(it -> it.invokedNanos() / NANOS_PER_MILLI)
+        .filter(it -> fromMillis <= it && it < toMillis)
         .isPresent();
   }
 

@@ -64,7 +64,7 @@ final class Reactions {
             ? "state that time as 'failsOverAfter'"
             : "that needs a fault with the shape 'long'";
     return Optional.of(
-        "it did not outlast the %s that the service takes to fail over; %s"
+        "it was not a quarter longer than the %s that the service takes to fail over; %s"
             .formatted(Html.seconds(failoverMillis.get()), advice));
   }
 

@@ -171,11 +171,19 @@ final class Trials {
   }
 
   private Trial handover(HoldKind kind, Fault fault) {
+    // Several faults may share a hold. Its loss belongs to the last that began before it.
+    long nextMillis =
+        run.faults().stream()
+            .mapToLong(Fault::startMillis)
+            .filter(it -> it > fault.startMillis())
+            .min()
+            .orElse(Long.MAX_VALUE);
     HoldEvidence evidence = Objects.requireNonNull(holds.get(kind));
     Optional<String> lock =
-        heldLock(kind, fault).filter(it -> evidence.isDisconnectedSince(it, fault.startMillis()));
+        heldLock(kind, fault)
+            .filter(it -> evidence.isDisconnectedBetween(it, fault.startMillis(), nextMillis));
     if (lock.isEmpty()) {
-      return Trial.none("no holder lost its connection in it");
+      return Trial.none("it broke no holder's connection");
     }
     return evidence.hasSuccessor(lock.get())
         ? checked(

@@ -59,6 +59,16 @@ class ConnectionsTest extends WrittenRun {
   }
 
   @Test
+  void lossInTheSecondFaultOfAPairDoesNotTestTheFirst() throws IOException {
+    end(7_100).info(Caller.CONNECTION_LOST);
+    take(HELD, 10_000);
+    take("fault-holds/1.1/probe", 11_000);
+    RunRecord run = judged(around("pause", "1", 5, 6), around("kill", "1", 7, 9));
+    assertThat(cell(run, "connections", "pause")).startsWith("not tested");
+    assertThat(cell(run, "connections", "kill")).startsWith("held");
+  }
+
+  @Test
   void lockThatStaysWithADeadClientTestsNothing() throws IOException {
     end(5_100).info(Caller.CLIENT_DIED);
     assertThat(cell(run(), "connections", "kill")).startsWith("not tested");
