@@ -148,10 +148,17 @@ public final class EtcdDriver implements BlockingLockDriver {
       return own.remainingNanos();
     }
 
+    /** The lock service's unlock deletes the key too, but does not report whether it existed. */
     @Override
     public void release() throws InterruptedException {
+      long nanos = terms.attemptTimeout().toNanos();
       try {
-        client.getLockClient().unlock(key).get(terms.attemptTimeout().toNanos(), NANOSECONDS);
+        if (!fenced) {
+          client.getLockClient().unlock(key).get(nanos, NANOSECONDS);
+        } else if (client.getKVClient().delete(key).get(nanos, NANOSECONDS).getDeleted() == 0) {
+          own.abandon();
+          throw new OutcomeException(false, "LeaseLost", "the key was gone before the release");
+        }
       } catch (ExecutionException | TimeoutException e) {
         own.abandon();
         throw EtcdLease.unknown(e);

@@ -32,6 +32,8 @@ public final class CuratorDriver implements BlockingLockDriver {
   /** Of the node that this client created last. */
   private final Stat created = new Stat();
 
+  private String createdPath = "";
+
   private CuratorDriver(CuratorSession session, boolean ownsSession) {
     this.session = session;
     this.ownsSession = ownsSession;
@@ -77,12 +79,18 @@ public final class CuratorDriver implements BlockingLockDriver {
       // a waiter that gives up.
       throw new OutcomeException(true, "NotInTime", "another node was first in the queue");
     }
-    Node node = new Node(mutex, session, created.getEphemeralOwner(), created.getCzxid());
+    Node node =
+        new Node(
+            mutex,
+            session,
+            created.getEphemeralOwner(),
+            created.getCzxid(),
+            ownsSession ? createdPath : null);
     if (ownsSession && node.remainingNanos() == 0 && session.isConnected(node.sessionId())) {
       session.confirm().get();
     }
     if (ownsSession ? node.remainingNanos() == 0 : !session.isConnected(node.sessionId())) {
-      node.release();
+      mutex.release();
       throw new OutcomeException(false, "Suspended", "the session is uncertain after the acquire");
     }
     return Optional.of(node);
@@ -114,20 +122,35 @@ public final class CuratorDriver implements BlockingLockDriver {
         }
       }
       session.answered(created.getEphemeralOwner(), sentNanos);
+      createdPath = node;
       return node;
     }
   }
 
-  private record Node(InterProcessMutex mutex, CuratorSession session, long sessionId, long token)
+  /** A hold. With the path of its node, a release first asks whether that still exists. */
+  private record Node(
+      InterProcessMutex mutex,
+      CuratorSession session,
+      long sessionId,
+      long token,
+      @Nullable String path)
       implements Hold {
     @Override
     public long remainingNanos() {
       return session.certainNanos(sessionId);
     }
 
+    /** Curator's release succeeds even if the node is gone. */
     @Override
     public void release() throws Exception {
-      mutex.release();
+      try {
+        if (path != null
+            && (remainingNanos() == 0 || session.curator().checkExists().forPath(path) == null)) {
+          throw new OutcomeException(false, "LeaseLost", "the hold was lost before the release");
+        }
+      } finally {
+        mutex.release();
+      }
     }
   }
 
