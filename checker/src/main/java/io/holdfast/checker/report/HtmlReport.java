@@ -328,8 +328,8 @@ public final class HtmlReport {
                     it -> keys.contains(it.process()) ? it.process() : "",
                     LinkedHashMap::new,
                     Collectors.toList()));
-    return byKey.keySet().stream()
-        .flatMap(key -> Faults.spans(byKey.get(key)).stream().map(it -> new Band(it, key)))
+    return byKey.entrySet().stream()
+        .flatMap(own -> Faults.spans(own.getValue()).stream().map(it -> new Band(it, own.getKey())))
         .toList();
   }
 

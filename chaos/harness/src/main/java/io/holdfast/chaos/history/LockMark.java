@@ -11,6 +11,7 @@ public enum LockMark {
   PAUSED("paused"),
   STALLED("stalled"),
   RESUMED("resumed"),
+  REVIVED("revived"),
   LATE_RELEASE("late-release"),
   LATE_RELEASE_RESULT("late-release-result");
 

@@ -83,7 +83,7 @@ final class LockStory {
     return marks.isEmpty()
         ? ""
         : marks.stream()
-            .map(it -> it.detail() + " (" + narrator.time(it.timeNanos()) + ")")
+            .map(it -> it.detail() + " (at " + narrator.time(it.timeNanos()) + ")")
             .collect(Collectors.joining("; ", "Also on this lock: ", "."));
   }
 

@@ -160,7 +160,7 @@ public final class Caller {
                 return Optional.empty();
               }
               Held held = new Held(hold.get(), asking, wish, token);
-              open.ok(granted(held, invokedNanos));
+              open.ok(orNothing(granted(held, invokedNanos), wish));
               if (context.tiesToConnections()) {
                 connected.add(held);
                 held.hold().onLoss(loss -> recordLoss(held, loss));
@@ -361,11 +361,16 @@ public final class Caller {
             });
   }
 
-  private Map<String, Object> given(Held held) {
+  /** A report would print the empty value of a plain lock's operation. */
+  private static @Nullable Object orNothing(Map<String, Object> value, LockRequest wish) {
+    return value.isEmpty() && wish.mode() == LockRequest.Mode.EXCLUSIVE ? null : value;
+  }
+
+  private @Nullable Object given(Held held) {
     LockRequest wish = held.wish();
     return wish.mode() == LockRequest.Mode.SEMAPHORE
         ? Value.permits(wish.permits(), wish.limit())
-        : token(held);
+        : orNothing(token(held), wish);
   }
 
   /** Reads who holds the lock, and records it. Never fails. */

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.LockRequest;
+import io.holdfast.chaos.history.LockMark;
 import io.holdfast.chaos.history.UnplayedScene;
 import io.holdfast.chaos.workload.Caller.Held;
 import io.holdfast.chaos.workload.StalledCall.Kind;
@@ -181,6 +182,7 @@ record FormerHolderWorkload() implements Workload {
       private final Caller second;
       private long pausedAtNanos;
       private boolean isTakenOver;
+      private boolean isRevived;
 
       Stage(int number) {
         this.lock = lock("paused." + number);
@@ -198,6 +200,7 @@ record FormerHolderWorkload() implements Workload {
       private CompletableFuture<Void> play(Scene scene, Held held) {
         pausedAtNanos = context.environment().nowNanos();
         isTakenOver = false;
+        isRevived = false;
         boolean meetsHolder =
             scene == Scene.RELEASE_WHILE_HELD || scene == Scene.RENEWAL_WHILE_HELD;
         long pauseNanos =
@@ -221,7 +224,14 @@ record FormerHolderWorkload() implements Workload {
 
       /** Records each claim of the former holder, and then gives its hold back. */
       private CompletableFuture<Void> linger(Held held, int looks) {
-        boolean lostJustNow = held.hold().remainingNanos() > 0 && !former.certify(held);
+        boolean claims = held.hold().remainingNanos() > 0;
+        if (claims && isTakenOver && !isRevived) {
+          isRevived = true;
+          String clause =
+              "process " + held.process() + " claimed its hold again after another client's grant";
+          LockMark.REVIVED.record(context.recorder(), lock, clause);
+        }
+        boolean lostJustNow = claims && !former.certify(held);
         return looks == 0 || lostJustNow
             ? former.giveBack(held)
             : pause(lookNanos()).thenCompose(over -> linger(held, looks - 1));

@@ -37,8 +37,8 @@ final class StalledCall {
     ACQUIRE("acquire", "its acquire", 1, 8),
     /** Of a lock whose holder has crashed, and whose lease has expired. */
     TAKEOVER("takeover", "its acquire of the expired lock", 1, 8),
-    /** Renewals cannot be told apart, so their round trips never run out. */
-    RENEWAL("renewal", "its traffic as the holder", 1, 4),
+    /** Whatever a holder sends. Renewals cannot be told apart, so the round trips never run out. */
+    RENEWAL("hold", "its traffic as the holder", 1, 4),
     /** Also before its first request, because a client may check only its own clock. */
     RELEASE("release", "its release", 0, 8);
 

@@ -33,11 +33,11 @@ class StalledClientsTest extends WrittenRun {
   @CsvSource({
     "SPLIT_ACQUIRE, races, in-acquire, stalled after 1 round trip of its acquire",
     "SPLIT_TAKEOVER, former-holders, in-takeover, of its acquire of the expired lock",
-    "SPLIT_RENEWAL, former-holders, in-renewal, of its traffic as the holder",
+    "SPLIT_RENEWAL, former-holders, in-hold, of its traffic as the holder",
     "SPLIT_RELEASE, former-holders, in-release, stalled after 1 round trip of its release",
     "RELEASE_BY_OWN_CLOCK, former-holders, in-release, stalled before the first request",
     "BLIND_RELEASE, former-holders, [01], called release after it had lost the lock",
-    "RENEWAL_RETAKES, former-holders, [01], was paused for"
+    "RENEWAL_RETAKES, former-holders, [01], claimed its hold again"
   })
   void sceneFindsItsBugAndTheReportNamesTheCause(Bug bug, String name, String lock, String cause)
       throws IOException {
@@ -90,7 +90,7 @@ class StalledClientsTest extends WrittenRun {
         .containsExactly(
             "scene revived hold",
             "scene stalled takeover",
-            "scene stalled renewal",
+            "scene stalled hold",
             "scene stalled release");
   }
 

@@ -88,6 +88,13 @@ class CallerTest implements Environment {
   }
 
   @Test
+  void plainLockRecordsNoValue() {
+    capabilities = Set.of();
+
+    assertThat(recorded(Long.MAX_VALUE)).contains("\"ok\"").doesNotContain("{}");
+  }
+
+  @Test
   void lateReleaseIsAMarkAndItsClientsRefusalShowsNoHolder() {
     assertThat(recordedLoss(600 * MILLI))
         .contains("\"late-release\"", "late release returned")
