@@ -22,7 +22,15 @@ final class FinalRelease {
   private final List<Part> parts;
   private final boolean keeps;
 
-  private record Part(Lease lease, boolean wasValid, CompletableFuture<?> answer) {}
+  private record Part(Lease lease, boolean wasValid, CompletableFuture<?> answer) {
+    boolean isLost() {
+      return !wasValid || lease.hasLapsed();
+    }
+
+    boolean isUnconfirmed() {
+      return (!answer.isDone() || answer.isCompletedExceptionally()) && !isLost();
+    }
+  }
 
   /**
    * @param leases at least one, of one client
@@ -80,6 +88,12 @@ final class FinalRelease {
             "keepFor of lock '%s' is not confirmed, so the work may run again too soon: %s"
                 .formatted(part.lease.lock(), failure.getMessage()),
             null);
+      } else if (part.isUnconfirmed()) {
+        ClientLog.log(
+            Level.WARNING,
+            "the release of lock '%s' is not confirmed; it is free at the latest when the session ends"
+                .formatted(part.lease.lock()),
+            null);
       }
     }
     return loss();
@@ -92,7 +106,7 @@ final class FinalRelease {
 
   private @Nullable LeaseLostException loss() {
     for (Part part : parts) {
-      if (!part.wasValid || part.lease.hasLapsed()) {
+      if (part.isLost()) {
         return part.lease.lost();
       }
     }

@@ -130,9 +130,14 @@ public final class Lease implements AutoCloseable {
     return released;
   }
 
-  /** Whether all leases that {@linkplain #share share} the hold were released before any loss. */
-  public boolean isHoldReleased() {
-    return !core.isHeld() && core.loss() == null;
+  /**
+   * Whether all leases that {@linkplain #share share} the hold were released before any loss, and
+   * none kept the lock taken. Never waits.
+   */
+  public boolean hasFreedLock() {
+    return !core.isHeld()
+        && core.loss() == null
+        && !(core instanceof LeaseCore hold && hold.isKept());
   }
 
   /** For how long the lock is certainly held without a further keep-alive. Never waits. */

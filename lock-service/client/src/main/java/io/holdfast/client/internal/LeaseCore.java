@@ -167,6 +167,11 @@ public final class LeaseCore implements Holding {
     exitCode = code;
   }
 
+  /** Whether its release keeps the lock taken. Any thread that has seen it released. */
+  public boolean isKept() {
+    return keepMillis > 0;
+  }
+
   /** Whether a release would leave other users. */
   public boolean isShared() {
     return users > 1;

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -182,10 +183,16 @@ class UpdateTrapsContractTest {
     under(client.lock("a")::acquire, () -> inTransaction(() -> account().balance++)).run();
     inTransaction(() -> account(), under(client.lock("rate").semaphore(10)::acquire, () -> {}));
     inTransaction(under(this::acquireUntilTheCommit, () -> account().balance++));
+    inTransaction(under(this::acquireAndKeep, () -> {}));
     transaction.setReadOnly(true);
     inTransaction(under(client.lock("a")::acquire, () -> account()));
     assertThat(log.lines()).isEmpty();
     assertThat(account().balance).isEqualTo(8);
+  }
+
+  private AutoCloseable acquireAndKeep() throws InterruptedException {
+    Lease lease = client.lock("kept").acquire();
+    return () -> lease.release(Duration.ofHours(1));
   }
 
   private Lease acquireUntilTheCommit() throws InterruptedException {

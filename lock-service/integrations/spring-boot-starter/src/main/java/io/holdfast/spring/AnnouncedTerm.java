@@ -100,7 +100,7 @@ final class AnnouncedTerm implements TermWork {
 
   /** This instance has been elected again. */
   void superseded() {
-    if (!holds.isEmpty()) {
+    if (holds.keySet().stream().anyMatch(Hold::isInUse)) {
       logRemedy("leads election '%s' again while a @LeaderOnly call of its last term still runs");
     }
   }

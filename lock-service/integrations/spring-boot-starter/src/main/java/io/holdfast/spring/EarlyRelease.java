@@ -31,7 +31,7 @@ final class EarlyRelease implements TransactionSynchronization {
 
   @Override
   public void beforeCompletion() {
-    if (lease.isHoldReleased()) {
+    if (lease.hasFreedLock()) {
       report.run();
     }
   }

@@ -22,6 +22,7 @@ final class PeriodClaim implements Guard.Request {
   private final LockGuard.LockPlan plan;
   private final PeriodLock lock;
   private final Standbys standbys;
+  private final Runnable staleReadCheck;
 
   PeriodClaim(LockGuard.LockPlan plan, List<String> names, JobPeriod period) {
     if (names.size() != 1) {
@@ -29,6 +30,7 @@ final class PeriodClaim implements Guard.Request {
     }
     this.plan = plan;
     this.standbys = plan.instance().standbys();
+    this.staleReadCheck = plan.instance().traps().beforeAcquire(plan.method());
     this.lock = plan.periodOptions().applyTo(plan.lock(names.get(0)).oncePer(period));
   }
 
@@ -47,7 +49,7 @@ final class PeriodClaim implements Guard.Request {
     PeriodResult result;
     standbys.add(withdrawal);
     try {
-      result = lock.acquire(plan.waitFor());
+      result = UpdateTraps.byGuard(() -> lock.acquire(plan.waitFor()));
     } catch (InterruptedException | RuntimeException failure) {
       if (standbys.isWithdrawal(failure)) {
         return withdrawn();
@@ -102,6 +104,7 @@ final class PeriodClaim implements Guard.Request {
       hold.abandon(); // No work has begun, so this gives the period back.
       return withdrawn();
     }
+    hold.onEntered(staleReadCheck);
     return Optional.of(hold);
   }
 

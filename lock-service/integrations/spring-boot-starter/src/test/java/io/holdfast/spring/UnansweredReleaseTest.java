@@ -87,7 +87,10 @@ class UnansweredReleaseTest {
   @ParameterizedTest
   @ValueSource(strings = {"one", "two", "kept", "future", "client", "registry"})
   void workThatEndedUnderAValidLeaseSucceeds(String kind) throws Exception {
-    assertThat(inOutage(kind, Duration.ofMillis(500))).isEqualTo("done");
+    try (LogLines log = new LogLines("io.holdfast.client")) {
+      assertThat(inOutage(kind, Duration.ofMillis(500))).isEqualTo("done");
+      assertThat(log.lines()).anyMatch(line -> line.contains("lock 'a' is not confirmed"));
+    }
   }
 
   @ParameterizedTest
