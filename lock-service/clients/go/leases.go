@@ -14,7 +14,8 @@ type Leases struct {
 }
 
 // AcquireAll waits for several exclusive locks and gets all of them or none, so calls that name
-// them in different orders cannot deadlock. A repeated name counts once, and the service allows 64.
+// them in different orders cannot deadlock. A repeated name counts once, and the service allows 64
+// by default.
 // Otherwise as [Client.Acquire].
 func (c *Client) AcquireAll(ctx context.Context, names []string, options ...Option) (*Leases, error) {
 	return c.acquireAll(ctx, newTerms(distinct(names), options))
