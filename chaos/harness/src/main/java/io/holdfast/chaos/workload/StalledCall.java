@@ -159,6 +159,7 @@ final class StalledCall {
   /** One stall, which counts round trips from the creation of this object. */
   private final class Round {
     private final String who = "process " + stalled.process();
+    private final long createdNanos = context.environment().nowNanos();
     private final CompletableFuture<Void> began = new CompletableFuture<>();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final LockDriver.Stall stall =
@@ -268,9 +269,16 @@ final class StalledCall {
     /** Records each claim of the hold until the round is over, and then gives it back. */
     private CompletableFuture<Void> keep(Caller caller, Held held) {
       boolean claims = context.has(Capability.LEASES) && held.hold().remainingNanos() > 0;
-      return over.isDone() || (claims && !caller.certify(held))
+      return over.isDone() || mayExpire() || (claims && !caller.certify(held))
           ? caller.giveBack(held)
           : anyOf(over, look()).thenCompose(due -> keep(caller, held));
+    }
+
+    /** Without leases the driver says nothing of its TTL, so a hold stays well within it. */
+    private boolean mayExpire() {
+      return !context.has(Capability.LEASES)
+          && context.environment().nowNanos() - createdNanos
+              >= context.load().sessionTtl().toNanos() / 2;
     }
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.chaos.judge;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.workload.Environment;
@@ -13,7 +14,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A lock library over a store of expiring keys, in virtual time. Each call checks in one round trip
- * and writes in the next. Without a bug, the write repeats the check.
+ * and writes in the next. Without a bug, the write repeats the check. Without the promise of
+ * leases, its keys expire all the same, and it neither renews them nor reports their time.
  */
 final class KeyLocks {
   enum Bug {
@@ -42,6 +44,10 @@ final class KeyLocks {
 
   LockDriver client(long ttlNanos) {
     return new Client(ttlNanos);
+  }
+
+  private boolean hasLeases() {
+    return time.capabilities().contains(Capability.LEASES);
   }
 
   private CompletableFuture<Void> later(long nanos) {
@@ -199,7 +205,7 @@ final class KeyLocks {
     }
 
     private void renew() {
-      if (!released) {
+      if (!released && hasLeases()) {
         var unused =
             claim(
                 () -> isOwn() || (bug == Bug.RENEWAL_RETAKES && isFree()),
@@ -219,7 +225,7 @@ final class KeyLocks {
 
     @Override
     public long remainingNanos() {
-      return Math.max(0, claimedNanos - time.nowNanos());
+      return hasLeases() ? Math.max(0, claimedNanos - time.nowNanos()) : Long.MAX_VALUE;
     }
 
     @Override

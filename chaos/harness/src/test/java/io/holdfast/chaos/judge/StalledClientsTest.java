@@ -12,9 +12,11 @@ import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext;
+import io.holdfast.chaos.workload.WorkloadContext.Load;
 import io.holdfast.chaos.workload.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -28,6 +30,8 @@ class StalledClientsTest extends WrittenRun {
   private static final long MILLISECOND = SECOND / 1_000;
 
   private VirtualService service = new VirtualService(1);
+  private Set<Capability> capabilities = Set.of(Capability.LEASES, Capability.CLIENT_FAULTS);
+  private Load load = Load.DEFAULT;
 
   @ParameterizedTest
   @CsvSource({
@@ -65,6 +69,18 @@ class StalledClientsTest extends WrittenRun {
       assertThat(judged().reasons()).isEmpty();
       assertThat(text.toString()).contains("stalled after 1 round trip");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NONE, valid", "SPLIT_ACQUIRE, invalid"})
+  void withoutLeasesNoHoldOutlastsTheTtl(Bug bug, String verdict) throws IOException {
+    capabilities = Set.of(Capability.CLIENT_FAULTS);
+    load = new Load(load.clients(), load.rate(), Duration.ofSeconds(1), load.requestTimeout());
+    use(bug, 1, 10 * MILLISECOND);
+    play("races", 20);
+    keepOnly("paused.in-acquire");
+
+    assertThat(judged().conclusion()).isEqualTo(verdict);
   }
 
   @Test
@@ -111,15 +127,14 @@ class StalledClientsTest extends WrittenRun {
   private void play(String name, long seconds) throws IOException {
     workload = name;
     facts = List.of(new Fact(RunRecord.COUNTING, "any"), new Fact(Counting.NO_HOLDS, "a test"));
-    service.capabilities = Set.of(Capability.LEASES, Capability.CLIENT_FAULTS);
+    service.capabilities = capabilities;
     RunFolder.writeJson(
         root.resolve("system.json"),
         new Subject.Stored("keys", List.copyOf(service.capabilities), null));
     text.getBuffer().setLength(0);
     Problems problems = new Problems();
     Recorder timed = new Recorder(text, service::nowNanos);
-    var context =
-        new WorkloadContext(service, timed, WorkloadContext.Load.DEFAULT, name + "/", problems);
+    var context = new WorkloadContext(service, timed, load, name + "/", problems);
     Workload.Running running = Workloads.with(List.of()).named(name).orElseThrow().start(context);
     service.pass(seconds * SECOND);
     service.runUntil(running.drain()::isDone);
