@@ -178,7 +178,9 @@ final class Contender {
     LockRequest wish = held.wish();
     Object value = kind == HoldKind.PERMITS ? Value.permits(wish.permits(), wish.limit()) : null;
     context.recorder().invoke(held.process(), "release", wish.lock(), value).info("lease-lost");
-    return caller.giveBack(held);
+    held.hold().abandon();
+    caller.becomeAnother();
+    return completedFuture(null);
   }
 
   CompletableFuture<Void> close() {
@@ -203,8 +205,13 @@ final class Contender {
 
     @Override
     public CompletableFuture<Optional<Hold>> acquire(LockRequest request) {
+      return acquire(request, result -> {});
+    }
+
+    @Override
+    public CompletableFuture<Optional<Hold>> acquire(LockRequest request, LateRelease listener) {
       return driver
-          .acquire(request)
+          .acquire(request, listener)
           .whenComplete(
               (hold, thrown) -> {
                 answerNanos = context.environment().nowNanos();

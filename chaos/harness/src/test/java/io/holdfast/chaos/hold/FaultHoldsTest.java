@@ -223,6 +223,18 @@ class FaultHoldsTest {
     assertThat(service.clients.values()).isNotEmpty().containsOnly(Load.DEFAULT.sessionTtl());
   }
 
+  @Test
+  void lateReleaseOfAHolderIsMarked() throws IOException {
+    service.trait = Trait.REPORTS_LOSS_AND_ENDS_ON_ABANDON;
+    Holds.Span span = begin(Optional.empty());
+    service.suffer();
+    span.end().run();
+    finish();
+
+    assertThat(history(HoldKind.EXCLUSIVE).marks())
+        .anyMatch(it -> it.function().equals("late-release") && it.process().endsWith("/held"));
+  }
+
   private Holds.Span begin(Optional<String> endsHoldsWhy) {
     holds.start(Duration.ofSeconds(10));
     service.runUntil(() -> holds.prepare(endsHoldsWhy));
@@ -244,6 +256,8 @@ class FaultHoldsTest {
 
   private static final class Service implements Environment, HoldClients {
     private record Task(long atNanos, long number, Runnable work) {}
+
+    private final Map<String, LockDriver.LateRelease> lateReleases = new HashMap<>();
 
     private record Lease(long token, long untilNanos) {}
 
@@ -368,6 +382,12 @@ class FaultHoldsTest {
       }
 
       @Override
+      public CompletableFuture<Optional<Hold>> acquire(LockRequest request, LateRelease listener) {
+        lateReleases.put(request.lock(), listener);
+        return acquire(request);
+      }
+
+      @Override
       public CompletableFuture<Optional<Hold>> acquire(LockRequest request) {
         boolean slow = trait == Trait.STARTS_SLOWLY_AND_GRANTS_ON_BOTH_SIDES;
         boolean splits = slow || trait == Trait.GRANTS_ON_BOTH_SIDES;
@@ -460,6 +480,7 @@ class FaultHoldsTest {
       @Override
       public void abandon() {
         held.remove(key, lease);
+        lateReleases.getOrDefault(lock, result -> {}).sent(completedFuture(null));
       }
     }
   }
