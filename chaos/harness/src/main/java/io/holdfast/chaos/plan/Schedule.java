@@ -21,9 +21,6 @@ public sealed interface Schedule {
   /** One reason why a run has no scenes. */
   String NOT_PINNED = "the driver cannot stay at one peer";
 
-  /** The planned time that stands for a single scene. */
-  long ONE_SCENE_MILLIS = 1;
-
   /**
    * Drawn from the run's seed.
    *
@@ -65,11 +62,9 @@ public sealed interface Schedule {
      * @param fromMillis the start of the time for faults, which ends with the run's time limit
      */
     Draft draft(List<Nemesis> nemeses, RunSettings run, long fromMillis) {
-
       List<String> shapeable =
           nemeses.stream().filter(Nemesis::takesShapes).map(Nemesis::name).toList();
-      Draft draft =
-          withinLimit(nemeses, run, fromMillis).plus(oneScene(shapeable, run, fromMillis));
+      Draft draft = withinLimit(nemeses, shapeable, run, fromMillis);
       return shapes.isEmpty() || shapes.contains(Shape.LONG)
           ? draft.plus(Outlasting.after(draft.plan(), shapeable, run))
           : draft;
@@ -77,9 +72,11 @@ public sealed interface Schedule {
 
     /**
      * A user's hosts get no series by default, but one scene with the two faults if both are named.
+     * It gets the time of a series of pauses.
      */
     private List<Planned> oneScene(List<String> shapeable, RunSettings run, long fromMillis) {
       long limit = run.timeLimit().toMillis();
+      long lasts = Math.min(limit / LIMITS_PER_SCENES, SCENES_MILLIS_MAX) / 3;
       boolean isDue =
           run.isOnHosts()
               && scenes.isEmpty()
@@ -88,15 +85,15 @@ public sealed interface Schedule {
               && run.system().reportsRoles()
               && noScenesWhy(shapeable, run).isEmpty();
       return isDue
-          ? List.of(new Planned("pause", limit, ONE_SCENE_MILLIS, run.seed(), 0, null, false, true))
+          ? List.of(new Planned("pause", limit - lasts, lasts, run.seed(), 0, null, false, true))
           : List.of();
     }
 
-    private Draft withinLimit(List<Nemesis> nemeses, RunSettings run, long fromMillis) {
+    private Draft withinLimit(
+        List<Nemesis> nemeses, List<String> shapeable, RunSettings run, long fromMillis) {
       List<String> kinds = nemeses.stream().map(Nemesis::name).toList();
-      List<String> shapeable =
-          nemeses.stream().filter(Nemesis::takesShapes).map(Nemesis::name).toList();
-      List<Planned> quiet = scenes(shapeable, run, fromMillis);
+      List<Planned> series = scenes(shapeable, run, fromMillis);
+      List<Planned> quiet = series.isEmpty() ? oneScene(shapeable, run, fromMillis) : series;
       long quietMillis = quiet.stream().mapToLong(Planned::lastsMillis).sum();
       long limit = run.timeLimit().toMillis() - ShapedPlan.plannedFor(quietMillis);
       long every = run.every().toMillis();
@@ -121,7 +118,7 @@ public sealed interface Schedule {
         return new Draft(spaced, rounds).plus(quiet);
       }
       long ttl = run.load().sessionTtl().toMillis();
-      long election = quiet.isEmpty() ? ShapedPlan.ELECTION_MILLIS : 0;
+      long election = series.isEmpty() ? ShapedPlan.ELECTION_MILLIS : 0;
       ShapedPlan.Terms terms =
           new ShapedPlan.Terms(
               kinds, shapeable, possible, limit - fromMillis, every, ttl, election);

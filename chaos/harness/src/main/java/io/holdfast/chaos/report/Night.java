@@ -152,7 +152,7 @@ public record Night(
       record.settings().workloads().forEach(name -> own.add("workload " + name));
       for (Fact fact : record.notTested()) {
         if (!isScene(fact)
-            || records(attempts).stream().noneMatch(it -> playsScenesOf(it, record))) {
+            || records(attempts).stream().noneMatch(it -> playsScene(it, fact, record))) {
           untested.put(fact.name(), fact.value());
         }
         own.remove(fact.name());
@@ -175,10 +175,16 @@ public record Night(
     return untested.name().startsWith(UnplayedScene.PREFIX);
   }
 
-  /** Whether a run played every scene of the other's workloads. */
-  private static boolean playsScenesOf(RunRecord run, RunRecord other) {
-    return run.fact(RunRecord.STOPPED).isEmpty()
-        && run.settings().workloads().containsAll(other.settings().workloads())
+  /** Whether a run had the scene that the other could not play, and played it. */
+  private static boolean playsScene(RunRecord run, Fact scene, RunRecord other) {
+    if (run.fact(RunRecord.STOPPED).isPresent()) {
+      return false;
+    }
+    if (scene.name().equals(UnplayedScene.PREFIX + UnplayedScene.RESUMED_LEADER)) {
+      return run.settings().faults().containsAll(other.settings().faults())
+          && run.notTested().stream().noneMatch(it -> it.name().equals(scene.name()));
+    }
+    return run.settings().workloads().containsAll(other.settings().workloads())
         && run.notTested().stream().noneMatch(Night::isScene);
   }
 

@@ -63,6 +63,8 @@ final class SceneDirector {
   private CompletableFuture<Void> rehearsal = CompletableFuture.completedFuture(null);
   private int playedQuietly;
   private boolean isHalted;
+  private boolean wasAnyCutOff;
+  private String notCutOffWhy = "the cluster was not ready for it";
 
   SceneDirector(RunSettings settings, Episode.Stage stage, RunClock clock, Problems problems) {
     this.clock = clock;
@@ -112,15 +114,26 @@ final class SceneDirector {
   /** Plays the scenes without traffic. Call it when the workloads have ended. */
   void finish(List<Planned> planned, List<Nemesis> nemeses) throws InterruptedException {
     boolean unused = clock.await(scenes::finish, FINISH_MILLIS_MAX);
+    Optional<Nemesis> partition = named("partition", nemeses);
     for (Planned time : mayPlay() ? planned : List.<Planned>of()) {
-      Optional<Nemesis> cut =
-          named("partition", nemeses).filter(any -> time.nemesis().equals("pause"));
-      playQuietly(time, named(time.nemesis(), nemeses).orElseThrow(), cut);
+      Optional<Nemesis> cut = partition.filter(any -> isPause(time));
+      boolean isSingle = cut.isPresent() && planned.size() == 1;
+      playQuietly(time, named(time.nemesis(), nemeses).orElseThrow(), cut, isSingle);
       if (!scenes.isPossible() || isHalted) {
         break;
       }
     }
+    if (partition.isPresent()
+        && planned.stream().anyMatch(SceneDirector::isPause)
+        && !wasAnyCutOff) {
+      new UnplayedScene(UnplayedScene.RESUMED_LEADER, noneWhy().orElse(notCutOffWhy))
+          .record(clock.recorder());
+    }
     unused = clock.await(scenes::finish, FINISH_MILLIS_MAX);
+  }
+
+  private static boolean isPause(Planned planned) {
+    return planned.nemesis().equals("pause");
   }
 
   private static Optional<Nemesis> named(String name, List<Nemesis> nemeses) {
@@ -146,8 +159,10 @@ final class SceneDirector {
    * scenes. The record of the run has all injections of one planned entry as one fault.
    *
    * @param cut the partition inside which every second injection ends, beginning with the first
+   * @param isSingle whether there is one injection, whatever the time
    */
-  private void playQuietly(Planned planned, Nemesis nemesis, Optional<Nemesis> cut)
+  private void playQuietly(
+      Planned planned, Nemesis nemesis, Optional<Nemesis> cut, boolean isSingle)
       throws InterruptedException {
     SplittableRandom random = new SplittableRandom(planned.seed());
     long endMillis = clock.nowMillis() + planned.lastsMillis();
@@ -156,16 +171,15 @@ final class SceneDirector {
     boolean isAimed = true;
     boolean isAnswered = false;
     stage.say(nemesis.name() + " (scenes): the workloads have ended");
-    int triesMax = planned.lastsMillis() == Schedule.ONE_SCENE_MILLIS ? 1 : TRIES_MAX;
     while (made.isEmpty() || (made.getLast().error == null && !isHalted)) {
       Optional<Integer> known = stage.cluster().leader();
       int leader = scenes.presumedLeader(known);
       Scene scene = scenes.open(leader);
       try {
-        boolean mayEnd = playedQuietly == playedBefore || isAnswered || made.size() >= triesMax;
+        boolean mayEnd = playedQuietly == playedBefore || isAnswered || made.size() >= TRIES_MAX;
         // The last preparation shows that the cluster has recovered.
         if (!await(scene.prepared())
-            || (!made.isEmpty() && clock.nowMillis() >= endMillis && mayEnd)) {
+            || (!made.isEmpty() && (isSingle || (clock.nowMillis() >= endMillis && mayEnd)))) {
           break;
         }
         isAimed &= known.isPresent();
@@ -196,10 +210,7 @@ final class SceneDirector {
         cutOff == 0
             ? ""
             : ", and resumed it " + Captions.count(cutOff, "time") + " while it was cut off";
-    String cutFailure = made.getFirst().cutFailure;
-    if (cutOff == 0 && cutFailure != null) {
-      new UnplayedScene("resumed leader", cutFailure).record(clock.recorder());
-    }
+    wasAnyCutOff |= cutOff > 0;
     String seen = "another peer granted a lock during " + granted + " of them";
     stage.say(planned.nemesis() + " ended; " + what + "; " + seen);
     String verified = made.getLast().error == null ? seen : null;
@@ -219,7 +230,6 @@ final class SceneDirector {
     private CompletableFuture<Optional<Exception>> cutting =
         CompletableFuture.completedFuture(Optional.empty());
     private boolean wasCutOff;
-    private @Nullable String cutFailure;
     private boolean isSeen;
 
     Deposal(Nemesis nemesis, Optional<Nemesis> cut, int leader, Scene scene, long writeMicros) {
@@ -241,7 +251,6 @@ final class SceneDirector {
       scene.faultBegins();
       TimeUnit.MICROSECONDS.sleep(writeMicros);
       if (cut.isPresent()) {
-
         cutWindow = stage.recovery().exits().open(cut.get(), peer -> true);
         beginCut();
       }
@@ -336,11 +345,10 @@ final class SceneDirector {
           isSeen && error == null && voidWhy == null && scene.played().getNow(false) ? 1 : 0;
       isHalted = hasLostPeer;
       if (cut.isPresent() && !wasCutOff) {
-        cutFailure = error == null ? "no other peer took over in time" : error;
+        notCutOffWhy = error == null ? "no other peer took over in time" : error;
       }
       if (cut.isPresent() && error != null) {
         // If anything of it remains, the deadline for recovery shows that.
-
         error = null;
         isHalted = true;
       }

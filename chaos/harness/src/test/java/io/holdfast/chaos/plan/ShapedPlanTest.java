@@ -263,10 +263,11 @@ class ShapedPlanTest {
     on = "hosts";
     FaultPlan without = plan(1, 1);
     addField("\"leader\": {\"http\": \"/leader\"}");
-    assertThat(plan(1, 1).withTraffic()).isEqualTo(without);
     assertThat(plan(1, 1).scenes())
-        .map(Planned::lastsMillis)
-        .containsExactly(Schedule.ONE_SCENE_MILLIS);
+        .singleElement()
+        .matches(it -> it.nemesis().equals("pause") && it.lastsMillis() >= 3_000)
+        .matches(it -> it.atMillis() >= plan(1, 1).withTraffic().endMillis())
+        .matches(it -> it.endMillis() == limitSeconds * 1_000L);
     assertThat(draft(1, Optional.of(Duration.ZERO)).plan()).isEqualTo(without);
     kinds = List.of("kill", "pause");
     assertThat(plan(1, 1).scenes()).isEmpty();

@@ -17,7 +17,7 @@ import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
 import java.io.IOException;
-import java.io.Writer;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,6 +42,7 @@ class SceneDirectorTest {
   private boolean cuts = true;
   private List<String> selected = List.of("pause");
   private final List<String> steps = new ArrayList<>();
+  private final StringWriter history = new StringWriter();
   @TempDir private Path folder;
   private volatile boolean isOver;
 
@@ -66,6 +67,7 @@ class SceneDirectorTest {
     selected = List.of("pause", "partition");
     assertThat(play().description()).endsWith("resumed it 1 time while it was cut off");
     assertThat(steps).containsExactly("cut RUNNING", "resume", "heal");
+    assertThat(history.toString()).doesNotContain("not-played");
   }
 
   @Test
@@ -81,9 +83,22 @@ class SceneDirectorTest {
     selected = List.of("pause", "partition");
     assertThat(play()).matches(it -> it.error() == null && it.harmless());
     assertThat(steps).containsExactly("heal");
+    assertThat(history.toString()).contains("not-played", "no firewall");
+  }
+
+  @Test
+  void sceneThatCannotBePreparedIsNotTested() throws Exception {
+    isOver = true;
+    selected = List.of("pause", "partition");
+    assertThat(playAll()).isEmpty();
+    assertThat(history.toString()).contains("resumed leader", "not-played");
   }
 
   private Fault play() throws IOException, InterruptedException {
+    return playAll().get(0);
+  }
+
+  private List<Fault> playAll() throws IOException, InterruptedException {
     Duration hour = Duration.ofHours(1);
     Load load = new Load(1, 1, hour, hour);
     Clients clients = new Clients();
@@ -97,7 +112,7 @@ class SceneDirectorTest {
             system, clients, "", 3, List.of(), none, hour, hour, load, 1, folder, "", none, "",
             Map.of());
     Progress silent = Progress.to(line -> {});
-    Recorder recorder = new Recorder(Writer.nullWriter(), () -> 0);
+    Recorder recorder = new Recorder(history, () -> 0);
     try (var environment = new RealEnvironment(cluster.clientAddresses(), clients, 1, it -> {});
         var driver = new FaultDriver(cluster, recorder, null, recovery, () -> 0, silent, 0)) {
       var unused = recorder.invoke(0, "acquire", "lock", null);
@@ -107,7 +122,7 @@ class SceneDirectorTest {
           .finish(
               List.of(planned),
               CommonNemeses.all().stream().filter(it -> selected.contains(it.name())).toList());
-      return driver.made().get(0);
+      return driver.made();
     }
   }
 
