@@ -47,27 +47,33 @@ public final class Listeners {
         .formatted(sockets(ports), candidates);
   }
 
-  /** A script that prints the local port of each TCP and UDP socket of these processes. */
+  /**
+   * A script that prints the protocol and local port of each TCP and UDP socket of these processes.
+   */
   public static String localPorts(String identities) {
     return """
         for hf_process in %s; do
           hf_dir=/proc/${hf_process%%:*}
           hf_files=$(ls -l "$hf_dir/fd" 2>/dev/null) || :
-          cat "$hf_dir"/net/tcp* "$hf_dir"/net/udp* 2>/dev/null |
-            while read -r _ hf_local _ _ _ _ _ _ _ hf_inode _; do
-              case $hf_files in *"socket:[$hf_inode]"*) echo "port ${hf_local##*:}" ;; esac
-            done
+          for hf_kind in tcp udp; do
+            cat "$hf_dir/net/$hf_kind" "$hf_dir/net/${hf_kind}6" 2>/dev/null |
+              while read -r _ hf_local _ _ _ _ _ _ _ hf_inode _; do
+                case $hf_files in *"socket:[$hf_inode]"*) echo "$hf_kind ${hf_local##*:}" ;; esac
+              done
+          done
         done"""
         .formatted(identities);
   }
 
-  /** The ports in the output of {@link #localPorts}. */
-  public static List<Integer> portsIn(String output) {
-    return output
-        .lines()
-        .filter(line -> line.matches("port [0-9A-F]{4}"))
-        .map(line -> Integer.valueOf(line.substring("port ".length()), 16))
-        .toList();
+  /**
+   * Whether the output of {@link #localPorts} has sockets, and all are TCP sockets on these ports.
+   * A UDP socket can send to peers from any port.
+   */
+  public static boolean hasOnlyTcp(String output, List<Integer> ports) {
+    List<String> sockets =
+        output.lines().filter(it -> it.matches("(tcp|udp) [0-9A-F]{4}")).toList();
+    return !sockets.isEmpty()
+        && ports.stream().map("tcp %04X"::formatted).toList().containsAll(sockets);
   }
 
   /** A script that prints each of these processes with a checksum of its command line. */

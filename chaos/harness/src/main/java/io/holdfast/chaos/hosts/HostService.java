@@ -113,11 +113,10 @@ final class HostService {
     look();
   }
 
-  /** Whether the server has sockets on these local ports, and on no other. */
+  /** Whether the server has TCP sockets on these local ports, and no other socket. */
   boolean usesOnly(List<Integer> ports) throws IOException, InterruptedException {
     String script = Listeners.localPorts(server().identities());
-    List<Integer> used = Listeners.portsIn(shell.run("listing the server's sockets", script));
-    return !used.isEmpty() && ports.containsAll(used);
+    return Listeners.hasOnlyTcp(shell.run("listing the server's sockets", script), ports);
   }
 
   boolean isFollowed() {

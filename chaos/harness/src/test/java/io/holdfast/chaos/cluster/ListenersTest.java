@@ -26,10 +26,19 @@ class ListenersTest {
     assumeTrue(Files.exists(Path.of("/proc/self/stat")), "Linux");
     try (ServerSocket tcp = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         DatagramSocket udp = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-      assertThat(Listeners.portsIn(run(Listeners.localPorts(ProcessHandle.current().pid() + ":0"))))
-          .contains(tcp.getLocalPort(), udp.getLocalPort());
+      assertThat(run(Listeners.localPorts(ProcessHandle.current().pid() + ":0")))
+          .contains(
+              "tcp %04X".formatted(tcp.getLocalPort()), "udp %04X".formatted(udp.getLocalPort()));
       assertThat(run(Listeners.localPorts("$$:1 999999999:1"))).isEmpty();
     }
+  }
+
+  @Test
+  void serverWithAnotherPortOrAUdpSocketMayTalkToItsPeers() {
+    List<Integer> served = List.of(7000);
+    assertThat(Listeners.hasOnlyTcp("tcp 1B58\ntcp 1B58", served)).isTrue();
+    assertThat(List.of("", "tcp 1B58\ntcp 9C40", "tcp 1B58\nudp 1B58"))
+        .noneMatch(it -> Listeners.hasOnlyTcp(it, served));
   }
 
   @Test
