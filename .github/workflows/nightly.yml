@@ -187,6 +187,7 @@ jobs:
           - long-package
           - long-install
           - long-compose
+          - long-record
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -40,7 +40,7 @@ class PartsTest {
       assertThat(row[1]).as("the lane of %s", row[0]).isIn("first", "1", "2", "idle", "last");
       assertThat(row[2])
           .as("the needs of %s", row[0])
-          .isIn("jdk", "all", "uml", "proxies", "links");
+          .isIn("jdk", "all", "uml", "proxies", "links", "record");
       return new Part(row[0], Integer.parseInt(row[3]), List.of(row[5].split(" ", -1)), row[6]);
     }
 
