@@ -110,16 +110,17 @@ def redisson(version: str) -> System:
 
 
 def curator(version: str) -> System:
+    quiet = "-Dlogback.configurationFile=logback.xml"
     # A tick of 500 ms allows sessions of 1 to 10 s, and 0 any number of connections.
     server = (
-        JAVA + " -cp 'lib/*' -Dzookeeper.admin.enableServer=false"
+        f"{JAVA} {quiet} -cp 'lib/*' -Dzookeeper.admin.enableServer=false"
         " org.apache.zookeeper.server.ZooKeeperServerMain {{port}} {{peer}} 500 0"
     )
     descriptor = hosts(
         1,
         server,
         ready={"send": "srvr", "expect": "Mode: standalone"},
-        driver=f"{JAVA_DRIVER} CuratorLatch.java",
+        driver=f"{JAVA_DRIVER} {quiet} CuratorLatch.java",
         promises=["leases"],
     )
     maven = (
@@ -127,7 +128,6 @@ def curator(version: str) -> System:
         "org.apache.zookeeper:zookeeper:3.9.2",
         "io.dropwizard.metrics:metrics-core:4.1.12.1",
         "org.xerial.snappy:snappy-java:1.1.10.5",
-        "org.slf4j:slf4j-simple:1.7.36",
     )
     return System(version, descriptor, maven)
 
