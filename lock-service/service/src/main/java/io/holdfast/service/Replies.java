@@ -16,6 +16,7 @@ import io.holdfast.api.Skip;
 import io.holdfast.api.Waiter;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.HoldRef;
+import io.holdfast.locks.Limit;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.ShortText;
 import java.util.List;
@@ -411,10 +412,13 @@ final class Replies {
         ErrorCode.LIMIT_EXCEEDED,
         exceeded.field(),
         exceeded.value(),
-        "%s would be %d; at most %d is allowed; request less, or release what is" + " not needed",
+        "%s would be %d; at most %d is allowed; request less, or %s",
         exceeded.field(),
         exceeded.value(),
-        exceeded.limit());
+        exceeded.limit(),
+        exceeded.field().equals(Limit.LOCKS_PER_REQUEST.field())
+            ? "raise limit.locks-per-request"
+            : "release what is not needed");
   }
 
   private static Reply.Failed deadlock(CommandResult.Deadlock deadlock) {

@@ -242,8 +242,9 @@ class ClientAtLimitsTest {
                 .mapToObj(it -> (100 + it) + "\"".repeat(509))
                 .toArray(String[]::new);
     try (EmbeddedPeer peer = start("locks-per-request", limit, 100)) {
-      assertExceeds(
-          peer.client().locks(names.apply(limit + 1)).acquireAsync(TIMEOUT), "locksPerRequest");
+      var tooMany = peer.client().locks(names.apply(limit + 1)).acquireAsync(TIMEOUT);
+      assertExceeds(tooMany, "locksPerRequest");
+      assertThatThrownBy(tooMany::join).hasMessageContaining("raise limit.locks-per-request");
       assertThat(peer.client().acquireAll(names.apply(limit)).leases()).hasSize(limit);
     }
   }
