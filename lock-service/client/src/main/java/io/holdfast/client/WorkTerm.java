@@ -170,8 +170,8 @@ final class WorkTerm implements Term {
   /** Inside the core. */
   private void leaseReleased() {
     doubted = true;
-    if (resignsAtOnce) { // That leaves the work's lease as the last user, whose caller gets the
-      // answer.
+    if (resignsAtOnce) {
+      // That leaves the work's lease as the last user, whose caller gets the answer.
       hold.release(0, Ignored.INSTANCE);
     }
     background.execute(this::beginResignation);

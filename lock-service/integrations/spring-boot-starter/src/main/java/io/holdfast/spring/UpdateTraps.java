@@ -116,8 +116,9 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
         subject,
         lock
             + " was acquired while the persistence context had entities. Reading one again returns"
-            + " its old state, so an update of it can be lost. Set spring.jpa.open-in-view=false"
-            + " and lock before the transaction begins, or refresh the entity under the lock");
+            + " its old state, so an update of it can be lost. Lock before the transaction begins,"
+            + " with spring.jpa.open-in-view=false. This is harmless if you refresh the entity under"
+            + " the lock, or update only entities that are first read under it");
   }
 
   private void warnOfEarlyRelease(Lease lease) {
