@@ -66,6 +66,18 @@ class CausesTest {
     assertThat(explained().sentences().get(0)).isEqualTo(expected);
   }
 
+  /** Comparing every name with every other would outlast the test's timeout. */
+  @Test
+  void eachOfVeryManyFaultsEndsAtItsOwnMark() {
+    int faults = 100_000;
+    for (int at = 0; at < 2 * faults; at++) {
+      builder.mark("nemesis", (at < faults ? "start-n" : "stop-n") + at % faults, "", at);
+    }
+    assertThat(Faults.spans(builder.build()))
+        .hasSize(faults)
+        .allMatch(it -> it.toNanos() == it.fromNanos() + faults);
+  }
+
   @Test
   void aWriteThatOnlyOverlapsTheReadIsNotBlamed() {
     write(1, 0);

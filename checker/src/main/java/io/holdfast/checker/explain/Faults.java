@@ -11,8 +11,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pairs the marks that begin and end faults. A mark's name is a verb and a subject, in any order,
@@ -74,23 +76,41 @@ public final class Faults {
           : UNDONE.values().stream().anyMatch(it -> it.contains(word)) ? 1 : 0;
     }
 
-    boolean ends(Name fault) {
-      boolean stops =
-          STOPS.contains(verb)
-              && subject.equals(STARTS.contains(fault.verb) ? fault.subject : fault.whole);
-      boolean undoes =
-          UNDONE.getOrDefault(verb, Set.of()).contains(fault.verb)
-              && (subject.isEmpty() || subject.equals(fault.subject));
-      return process.equals(fault.process) && (stops || undoes);
+    /** It ends the faults that await one of these. */
+    List<Ending> endings() {
+      List<Ending> endings = new ArrayList<>();
+      if (STOPS.contains(verb)) {
+        endings.add(new Ending(process, null, subject));
+      }
+      UNDONE
+          .getOrDefault(verb, Set.of())
+          .forEach(it -> endings.add(new Ending(process, it, subject)));
+      return endings;
+    }
+
+    /** What would end it as a fault. */
+    List<Ending> awaited() {
+      return List.of(
+          new Ending(process, null, STARTS.contains(verb) ? subject : whole),
+          new Ending(process, verb, subject),
+          new Ending(process, verb, ""));
     }
   }
 
+  /**
+   * @param undone the verb of the fault; null for a mark that stops a fault by its name
+   */
+  private record Ending(String process, @Nullable String undone, String subject) {}
+
   private final List<Span> spans = new ArrayList<>();
 
-  /** The distinct names that may begin or end something. */
-  private final Set<Name> names = new HashSet<>();
+  /** Of all marks that may begin or end something. */
+  private final Set<Ending> endings = new HashSet<>();
 
-  private final Map<Name, Boolean> beginning = new HashMap<>();
+  private final Set<Ending> awaited = new HashSet<>();
+
+  /** The faults that have awaited each ending since it last came. */
+  private final Map<Ending, Set<Name>> awaiting = new HashMap<>();
 
   /** The places of the spans that have not ended. */
   private final Map<Name, Integer> open = new HashMap<>();
@@ -102,7 +122,12 @@ public final class Faults {
   private record Invocation(Name name, List<Integer> places) {}
 
   private Faults(List<Mark> marks) {
-    marks.stream().map(Name::of).filter(name -> Name.rank(name.verb()) > 0).forEach(names::add);
+    for (Name name : marks.stream().map(Name::of).collect(Collectors.toSet())) {
+      if (Name.rank(name.verb()) > 0) {
+        endings.addAll(name.endings());
+        awaited.addAll(name.awaited());
+      }
+    }
     marks.forEach(this::add);
   }
 
@@ -119,7 +144,7 @@ public final class Faults {
   private void add(Mark mark) {
     Deadline.tick();
     Name name = Name.of(mark);
-    boolean begins = beginning.computeIfAbsent(name, this::begins);
+    boolean begins = begins(name);
     Invocation before = invoked.remove(mark.process());
     if (before != null && before.name().equals(name)) {
       for (int place : before.places()) {
@@ -135,18 +160,22 @@ public final class Faults {
     boolean isFault = mark.process().equals(NEMESIS);
     List<Integer> places = new ArrayList<>();
     if (!begins) {
-      open.keySet().stream()
-          .filter(name::ends)
-          .toList()
-          .forEach(fault -> places.add(open.remove(fault)));
+      name.endings().stream()
+          .map(awaiting::remove)
+          .filter(Objects::nonNull)
+          .flatMap(Set::stream)
+          .map(open::remove)
+          .filter(Objects::nonNull)
+          .forEach(places::add);
       places.forEach(place -> spans.set(place, spans.get(place).until(mark.timeNanos())));
     } else if (open.putIfAbsent(name, spans.size()) == null) {
+      name.awaited()
+          .forEach(it -> awaiting.computeIfAbsent(it, first -> new HashSet<>()).add(name));
       places.add(spans.size());
       spans.add(new Span(label(name, mark), mark.timeNanos(), NEVER, isFault));
     }
     if (places.isEmpty()) {
-      boolean heals =
-          !begins && (STOPS.contains(name.verb()) || names.stream().anyMatch(name::ends));
+      boolean heals = !begins && (STOPS.contains(name.verb()) || endsSome(name));
       spans.add(
           new Span(
               withDetail(mark.function(), mark),
@@ -162,8 +191,12 @@ public final class Faults {
    * Jepsen's {@code start} begins a fault if there is a {@code stop}, but also ends a {@code kill}.
    */
   private boolean begins(Name name) {
-    return names.stream().anyMatch(other -> other.ends(name))
-        || (STARTS.contains(name.verb()) && names.stream().noneMatch(name::ends));
+    return name.awaited().stream().anyMatch(endings::contains)
+        || (STARTS.contains(name.verb()) && !endsSome(name));
+  }
+
+  private boolean endsSome(Name name) {
+    return name.endings().stream().anyMatch(awaited::contains);
   }
 
   private static String label(Name name, Mark mark) {
