@@ -66,6 +66,11 @@ final class Assembler {
     recording.notes.add(Kind.OTHER_LINES, line);
   }
 
+  /** Notes that every dot in a time may be a thousands separator. */
+  void groupedTimes(int line) {
+    recording.notes.add(Kind.GROUPED_TIMES, line);
+  }
+
   /** Notes that the file does not end with a line break. */
   void unterminated() {
     recording.notes.add(Kind.UNTERMINATED, 0);

@@ -129,6 +129,9 @@ final class CsvReader {
           "the dot in this time may be a thousands separator; expected times without separators, or"
               + " all with decimals");
     }
+    if (groupedLine > 0 && !decimalTimes) {
+      assembler.groupedTimes(groupedLine);
+    }
   }
 
   private void addRow(List<String> cells, int line) throws IOException {

@@ -149,7 +149,11 @@ public record Note(Kind kind, long count, String text) {
     /** The units under which a history of leases was not found valid. */
     UNITS("$examples"),
     /** A valid verdict that does not hold, or could not be confirmed, if bare TTLs are seconds. */
-    ASSUMED_TTL_UNIT("$examples");
+    ASSUMED_TTL_UNIT("$examples"),
+    /** Times were read as decimals, although each of their dots may separate thousands. */
+    GROUPED_TIMES(
+        "times such as 1.200 are read as decimals$line; if the dot separates thousands, remove it,"
+            + " or a verdict on leases can be wrong");
 
     private final String sentence;
     private final String option;

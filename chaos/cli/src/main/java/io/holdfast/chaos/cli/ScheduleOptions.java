@@ -101,12 +101,16 @@ final class ScheduleOptions {
       schedule =
           file == null
               ? new Schedule.Drawn(overlap, Shape.named(shapes), scenesTime())
-              : new Schedule.Replayed(FaultPlan.read(file));
+              : new Schedule.Replayed(FaultPlan.read(file, this::warn));
     } catch (IllegalArgumentException e) {
       throw wrong("--" + e.getMessage());
     } catch (IOException e) {
       throw wrong("--schedule " + file + ": " + e.getMessage());
     }
+  }
+
+  private void warn(String warning) {
+    spec.commandLine().getErr().println("warning: --schedule " + file + ": " + warning);
   }
 
   private Optional<Duration> scenesTime() {

@@ -2,15 +2,19 @@ package io.holdfast.chaos.plan;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.nemesis.Shape;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -142,9 +146,24 @@ public record FaultPlan(List<Planned> faults) {
    * @throws IOException if the file is no schedule; the message names the cause
    */
   public static FaultPlan read(Path file) throws IOException {
+    return read(file, warning -> {});
+  }
+
+  /** The same, with a warning for each fault that states no time. */
+  public static FaultPlan read(Path file, Consumer<String> warnings) throws IOException {
     FaultPlan plan;
     try {
-      plan = new ObjectMapper().readValue(file.toFile(), FaultPlan.class);
+      ObjectMapper json = new ObjectMapper();
+      byte[] bytes;
+      try (InputStream in = new FileInputStream(file.toFile())) {
+        bytes = in.readAllBytes();
+      }
+      plan = json.readValue(bytes, FaultPlan.class);
+      for (JsonNode fault : json.readTree(bytes).path("faults")) {
+        if (!fault.hasNonNull("atMillis")) {
+          warnings.accept("a fault has no atMillis, so it begins at 0: " + fault);
+        }
+      }
     } catch (JsonProcessingException e) {
       throw new IOException("it is not a schedule.json: " + e.getOriginalMessage(), e);
     }

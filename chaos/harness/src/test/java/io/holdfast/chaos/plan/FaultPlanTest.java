@@ -8,6 +8,7 @@ import io.holdfast.chaos.report.RunFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +79,12 @@ class FaultPlanTest {
     Files.writeString(
         file, "{\"faults\":[{\"nemesis\":\"kill\",\"atMillis\":1,\"lastsMillis\":2,\"seed\":3}]}");
     assertThat(FaultPlan.read(file).faults()).containsExactly(new Planned("kill", 1, 2, 3, 0));
+
+    List<String> warnings = new ArrayList<>();
+    FaultPlan.read(file, warnings::add);
+    Files.writeString(file, Files.readString(file).replace("\"atMillis\":1", "\"atMillis\":null"));
+    assertThat(FaultPlan.read(file, warnings::add).faults().get(0).atMillis()).isZero();
+    assertThat(warnings).singleElement().asString().contains("no atMillis, so it begins at 0");
 
     Files.writeString(file, "{\"faults\":[{\"nemesis\":\"kill\"}]}");
     assertThatThrownBy(() -> FaultPlan.read(file)).hasMessageContaining("lastsMillis from 1");
