@@ -1,7 +1,7 @@
 package io.holdfast.checker;
 
+import io.holdfast.checker.explain.Narrator;
 import io.holdfast.checker.history.History;
-import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note;
 import io.holdfast.checker.model.Model;
@@ -15,24 +15,30 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a judgement into the pass or failure of a test. */
 final class Assertion {
+  private static final int OVERLAPPING_MAX = 5;
+
   private final Model<?> model;
   private final Judgement judgement;
   private final History history;
+  private final History recorded;
+  private final Exposure exposure;
   private final List<String> notes;
 
   /** The word that heads the report, and the first line of the message. */
   private record Failure(String word, String headline) {}
 
-  Assertion(Model<?> model, Judgement judgement) {
+  Assertion(Model<?> model, Judgement judgement, History recorded, Exposure exposure) {
+    this.recorded = recorded;
+    this.exposure = exposure;
     this.model = model;
     this.judgement = judgement;
     history = judgement.review().history();
@@ -47,39 +53,31 @@ final class Assertion {
         .orElse(Path.of(System.getProperty("java.io.tmpdir")));
   }
 
-  void enforce(Path reports) {
+  void enforce(Path reports, boolean strict) {
     Failure failure = failure();
     if (failure != null) {
-      List<String> lines = new ArrayList<>(List.of(failure.headline()));
+      List<String> lines = new ArrayList<>();
+      Futures.advice(recorded).ifPresent(lines::add);
+      lines.add(failure.headline());
       lines.addAll(explanation());
       notes.forEach(note -> lines.add("note: " + note));
-      lines.add(report(reports, failure));
-      throw new AssertionError(String.join("\n  ", lines));
+      throw failed(lines, reports, failure);
     }
+    List<String> warnings = new ArrayList<>(exposure.warnings());
     if (judgement.review().hasUncheckedResults() || judgement.review().warning().isPresent()) {
-      notes.forEach(Assertion::warn);
+      warnings.addAll(notes);
     }
-    warnOfFunctionsWithoutAnswer();
+    if (strict && !warnings.isEmpty()) {
+      String headline = "the test is strict, and has shown too little: " + exposure.summary();
+      warnings.add(0, headline);
+      throw failed(warnings, reports, new Failure("unchecked", headline));
+    }
+    System.out.println("assertLinearizable: passed with " + exposure.summary());
+    warnings.forEach(it -> System.err.println("assertLinearizable: warning: " + it));
   }
 
-  /** Unknown outcomes can explain almost any history, so a call that always throws hides bugs. */
-  private void warnOfFunctionsWithoutAnswer() {
-    Set<String> settled = new HashSet<>();
-    for (Operation it : history.operations()) {
-      if (it.outcome() == Outcome.OK || it.outcome() == Outcome.FAIL) {
-        settled.add(history.recordedFunction(it.id()));
-      }
-    }
-    for (Operation it : history.operations()) {
-      String function = history.recordedFunction(it.id());
-      if (it.error() != null && settled.add(function)) {
-        warn("no call of " + function + " succeeded; the first threw " + it.error());
-      }
-    }
-  }
-
-  private static void warn(String text) {
-    System.err.println("assertLinearizable: warning: " + text);
+  private AssertionError failed(List<String> lines, Path reports, Failure failure) {
+    return new AssertionError(String.join("\n  ", lines) + "\n  " + report(reports, failure));
   }
 
   private @Nullable Failure failure() {
@@ -91,7 +89,12 @@ final class Assertion {
               + "; state the option with ReadOptions");
     }
     return switch (judgement.verdict().conclusion()) {
-      case INVALID -> new Failure("invalid", "the history is not linearizable");
+      case INVALID ->
+          new Failure(
+              "invalid",
+              judgement.verdict().partitions().stream().anyMatch(Assertion::blamesModel)
+                  ? "the model is faulty"
+                  : "the history is not linearizable");
       case UNKNOWN ->
           new Failure(
               "unknown",
@@ -113,22 +116,60 @@ final class Assertion {
         .orElse("");
   }
 
-  /** That of the first key that has the history's verdict. */
+  private static boolean blamesModel(PartitionVerdict partition) {
+    return partition.evidence() instanceof Evidence.Counterexample why && why.blamesModel();
+  }
+
+  /** That of the first key that blames the model, or else has the history's verdict. */
   private List<String> explanation() {
     Verdict verdict = judgement.verdict();
-    for (PartitionVerdict partition : verdict.partitions()) {
+    List<PartitionVerdict> partitions = new ArrayList<>(verdict.partitions());
+    partitions.sort(Comparator.comparing(it -> !blamesModel(it)));
+    for (PartitionVerdict partition : partitions) {
       String key = partition.key().isEmpty() ? "" : "key " + partition.key() + ": ";
       if (partition.evidence() instanceof Evidence.Counterexample why) {
-        return Stream.concat(
-                Stream.of(key + why.summary()), why.sentences().stream().map(it -> "- " + it))
-            .toList();
+        List<String> lines = new ArrayList<>(List.of(key + why.summary()));
+        why.sentences().forEach(it -> lines.add("- " + it));
+        lines.addAll(overlapping(why));
+        return lines;
       }
       if (partition.evidence() instanceof Evidence.Undecided why
           && verdict.conclusion() == Conclusion.UNKNOWN) {
-        return List.of(key + why.explanation());
+        return List.of(key + why.explanation() + " The history has " + exposure.summary() + ".");
       }
     }
     return List.of();
+  }
+
+  /** The call that has raced with the accused one need not be part of the contradiction. */
+  private List<String> overlapping(Evidence.Counterexample why) {
+    int accused = why.accused();
+    List<Integer> others =
+        IntStream.range(0, history.size())
+            .filter(id -> id != accused && history.outcome(id) != Outcome.NOT_DONE)
+            .filter(
+                id -> !model.isPartitionedByKey() || history.keyId(id) == history.keyId(accused))
+            .filter(id -> history.invokedAt(id) < history.returnedAt(accused))
+            .filter(id -> history.invokedAt(accused) < history.returnedAt(id))
+            .boxed()
+            .sorted(
+                Comparator.<Integer, Boolean>comparing(id -> history.outcome(id) == Outcome.UNKNOWN)
+                    .thenComparing(Comparator.reverseOrder()))
+            .toList();
+    if (others.isEmpty()) {
+      return List.of("no other call overlaps the impossible one");
+    }
+    Narrator narrator =
+        new Narrator(judgement.review().formOf(model), history).about(why.contradicting());
+    List<String> lines = new ArrayList<>(List.of("calls that overlap the impossible one:"));
+    others.stream()
+        .limit(OVERLAPPING_MAX)
+        .sorted()
+        .forEach(id -> lines.add("- " + narrator.full(id)));
+    if (others.size() > OVERLAPPING_MAX) {
+      lines.add("- and " + (others.size() - OVERLAPPING_MAX) + " more");
+    }
+    return lines;
   }
 
   private String report(Path directory, Failure failure) {

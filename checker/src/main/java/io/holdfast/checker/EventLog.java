@@ -1,9 +1,10 @@
 package io.holdfast.checker;
 
-import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +17,11 @@ final class EventLog {
 
   /** An event, which adds itself to a history. */
   interface Event {
-    void addTo(HistoryBuilder builder, long timeNanos);
+    void addTo(Recorded recorded, long timeNanos);
   }
+
+  /** The events so far, and the exceptions by the ids of their calls. */
+  record Recorded(HistoryBuilder history, Map<Integer, Exposure.Thrown> exceptions) {}
 
   private record Entry(Event event, long timeNanos, @Nullable Entry previous) {}
 
@@ -31,13 +35,13 @@ final class EventLog {
         });
   }
 
-  History history() {
+  Recorded read() {
     Deque<Entry> entries = new ArrayDeque<>();
     for (Entry entry = last.get(); entry != null; entry = entry.previous()) {
       entries.push(entry);
     }
-    HistoryBuilder builder = new HistoryBuilder();
-    entries.forEach(entry -> entry.event().addTo(builder, entry.timeNanos()));
-    return builder.build();
+    Recorded recorded = new Recorded(new HistoryBuilder(), new TreeMap<>());
+    entries.forEach(entry -> entry.event().addTo(recorded, entry.timeNanos()));
+    return recorded;
   }
 }

@@ -52,21 +52,30 @@ public final class LinearizabilityChecker {
    *     history is so {@linkplain #judge ambiguous} that it has no verdict
    */
   public <S> Verdict check(Model<S> model, History recorded) {
-    return judge(model, recorded).verdictOrThrow();
+    return judge(model, recorded, false).verdictOrThrow();
   }
 
   /**
-   * Checks every reading that the history leaves open, such as pairs as keys or as values.
+   * Checks every reading that the history leaves open, such as pairs as keys or as values. Unlike
+   * {@link #check}, it examines a user's model if the history is not valid; see {@link
+   * io.holdfast.checker.verdict.Evidence.Counterexample#blamesModel}.
    *
    * @throws HistoryException if the model does not understand one of its operations
    */
   public <S> Judgement judge(Model<S> model, History recorded) {
-    Review review = Review.of(model, recorded);
-    Deadline deadline = Deadline.after(options.timeLimit(), clock);
-    return new Readings(model, deadline, this::checkReading).judge(review);
+    return judge(model, recorded, true);
   }
 
-  private <S> Verdict checkReading(Model<S> model, History history, Deadline deadline) {
+  private Judgement judge(Model<?> model, History recorded, boolean audits) {
+    Review review = Review.of(model, recorded);
+    Deadline deadline = Deadline.after(options.timeLimit(), clock);
+    return new Readings(
+            model, deadline, (form, history, until) -> checkReading(form, history, until, audits))
+        .judge(review);
+  }
+
+  private <S> Verdict checkReading(
+      Model<S> model, History history, Deadline deadline, boolean audits) {
     long began = clock.getAsLong();
     // Once the deadline has passed, the schedule begins no partition.
     boolean hasForm = deadline.run(() -> demandUnderstood(model, history)).orElse(false);
@@ -76,10 +85,11 @@ public final class LinearizabilityChecker {
             ? partition -> Procedures.withShortcuts(partition, hasForm)
             : Procedures::searchOnly;
     Partitions partitions = new Partitions(history, model.isPartitionedByKey());
+    ModelAudit<S> audit = new ModelAudit<>(model, history, audits);
     IntFunction<PartitionTask<S>> tasks =
         number ->
             new PartitionTask<>(
-                new Partition<>(model, history, partitions.ids(number), budget), choice);
+                new Partition<>(model, history, partitions.ids(number), budget), choice, audit);
     List<PartitionVerdict> verdicts =
         new Schedule<>(model.name(), partitions, tasks, options, deadline).run();
     Conclusion overall = Conclusion.VALID;

@@ -34,6 +34,7 @@ final class PartitionTask<S> {
 
   private final Partition<S> partition;
   private final Function<Partition<S>, List<Procedure>> choice;
+  private final ModelAudit<S> audit;
 
   /** Empty until the task first runs. */
   private List<Procedure> procedures = List.of();
@@ -47,7 +48,9 @@ final class PartitionTask<S> {
   private long nanos;
 
   /** The chosen procedures must include one that gives up only for lack of memory. */
-  PartitionTask(Partition<S> partition, Function<Partition<S>, List<Procedure>> choice) {
+  PartitionTask(
+      Partition<S> partition, Function<Partition<S>, List<Procedure>> choice, ModelAudit<S> audit) {
+    this.audit = audit;
     this.partition = partition;
     this.choice = choice;
   }
@@ -70,6 +73,8 @@ final class PartitionTask<S> {
       // The budget is only an estimate. If it was too high, the other partitions must still be
       // checked.
       giveUp(FULL_HEAP);
+    } catch (RuntimeException thrown) {
+      throw audited(thrown, deadline);
     }
     nanos += System.nanoTime() - began;
     return steps() - before;
@@ -131,6 +136,30 @@ final class PartitionTask<S> {
     evidence = why;
   }
 
+  /** Adds to an undecided verdict what would shorten the search. */
+  void advise() {
+    List<?> states = procedures.stream().flatMap(it -> it.latestStates().stream()).toList();
+    if (evidence instanceof Undecided why && why.cause() != Cause.STOPPED && !states.isEmpty()) {
+      evidence =
+          new Undecided(why.cause(), why.explanation() + audit.advice(partition.ids(), states));
+    }
+  }
+
+  /** Blames the model for a counterexample if there is a witness against it. */
+  void auditModel(Deadline deadline) {
+    if (evidence instanceof Evidence.Counterexample why) {
+      evidence = audit.fault(partition, deadline).map(why::byFaultyModel).orElse(why);
+    }
+  }
+
+  /** A model that breaks its contract can make the search or its own step throw. */
+  private RuntimeException audited(RuntimeException thrown, Deadline deadline) {
+    return audit
+        .fault(partition, deadline)
+        .<RuntimeException>map(witness -> new IllegalStateException(witness, thrown))
+        .orElse(thrown);
+  }
+
   long steps() {
     long steps = 0;
     for (Procedure procedure : procedures) {
@@ -156,6 +185,8 @@ final class PartitionTask<S> {
       }
     } catch (OutOfMemoryError e) {
       evidence = new Evidence.Unexplained();
+    } catch (RuntimeException thrown) {
+      throw audited(thrown, deadline);
     }
   }
 

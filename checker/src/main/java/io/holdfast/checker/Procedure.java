@@ -5,6 +5,7 @@ import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.Method;
+import java.util.List;
 import java.util.Optional;
 
 /** One way to decide a partition, in small pieces. Used by one thread at a time. */
@@ -36,6 +37,11 @@ interface Procedure {
    * @param soon when to use the best explanation so far
    */
   Evidence counterexample(Deadline soon);
+
+  /** After {@link #releaseMemory}: a sample of the model's states that it has reached. */
+  default List<?> latestStates() {
+    return List.of();
+  }
 
   /** Returns its share of the memory budget. The evidence remains available. */
   default void releaseMemory() {}

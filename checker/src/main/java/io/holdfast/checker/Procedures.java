@@ -165,6 +165,11 @@ final class Procedures {
     }
 
     @Override
+    public List<?> latestStates() {
+      return search.latestStates();
+    }
+
+    @Override
     public void releaseMemory() {
       search.abandon();
     }

@@ -1,7 +1,10 @@
 package io.holdfast.checker;
 
 import io.holdfast.checker.explain.Faults;
+import io.holdfast.checker.history.ArrayCopies;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.HistoryBuilder;
+import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.ValueSlot;
 import io.holdfast.checker.input.ReadOptions;
@@ -60,16 +63,24 @@ public final class Recorder {
     private final Map<Thread, Client> clients = new ConcurrentHashMap<>();
     private final Map<Class<?>, Outcome> outcomes = new ConcurrentHashMap<>();
     private volatile Path reports = Assertion.defaultDirectory();
+    private volatile boolean strict;
   }
 
   /** Used only by its own thread. */
   private static final class Client {
     private final int process;
+    private final ArrayCopies arrays = new ArrayCopies();
     private boolean isCalling;
     private @Nullable Throwable lastThrown;
 
     Client(int process) {
       this.process = process;
+    }
+
+    ValueSlot kept(@Nullable Object value) {
+      ValueSlot slot = new ValueSlot();
+      slot.keep(value, arrays);
+      return slot;
     }
   }
 
@@ -111,6 +122,17 @@ public final class Recorder {
   }
 
   /**
+   * Makes every warning of {@link #assertLinearizable(Model)} a failure. So that a busy machine
+   * does not cause one, a thread of {@link #repeat} that runs alone then waits briefly for another.
+   *
+   * @return this recorder
+   */
+  public Recorder strict() {
+    shared.strict = true;
+    return this;
+  }
+
+  /**
    * Sets the directory for the reports of failed assertions. The default is {@code target} or
    * {@code build} if one exists, and otherwise the temporary directory.
    *
@@ -135,6 +157,11 @@ public final class Recorder {
    */
   public <T extends @Nullable Object, E extends Exception> T call(
       String function, @Nullable Object input, Call<T, E> call) throws E {
+    return record(function, input, call, true);
+  }
+
+  private <T extends @Nullable Object, E extends Exception> T record(
+      String function, @Nullable Object input, Call<T, E> call, boolean hasResult) throws E {
     Objects.requireNonNull(function, "the function is null; expected the name of an operation");
     Objects.requireNonNull(call, "call");
     Client client =
@@ -143,22 +170,37 @@ public final class Recorder {
     if (client.isCalling) {
       throw new NestedCall(function);
     }
-    ValueSlot argument = kept(input);
+    ValueSlot argument = client.kept(input);
     client.isCalling = true;
     shared.log.append(
-        (to, time) ->
-            to.invoke(client.process, to.functionId(function), to.keyId(key), argument, time));
+        (recorded, time) -> {
+          HistoryBuilder to = recorded.history();
+          to.invoke(client.process, to.functionId(function), to.keyId(key), argument, time);
+        });
     try {
       T output = call.call();
-      ValueSlot result = kept(output);
-      shared.log.append((to, time) -> to.complete(client.process, Outcome.OK, -1, result, time));
+      ValueSlot result = client.kept(output);
+      boolean isNull = hasResult && output == null;
+      shared.log.append(
+          (recorded, time) -> {
+            int id = recorded.history().complete(client.process, Outcome.OK, -1, result, time);
+            if (isNull) {
+              recorded.history().returnedNull(id);
+            }
+          });
       return output;
     } catch (Throwable thrown) {
-      Outcome outcome = outcomeOf(thrown);
+      Outcome stated = statedOutcome(thrown);
+      Outcome outcome = stated == null ? Outcome.UNKNOWN : stated;
+      Exposure.Thrown kind = new Exposure.Thrown(thrown.getClass(), stated != null);
       String error = thrown.toString();
       shared.log.append(
-          (to, time) ->
-              to.error(to.complete(client.process, outcome, -1, new ValueSlot(), time), error));
+          (recorded, time) -> {
+            int id =
+                recorded.history().complete(client.process, outcome, -1, new ValueSlot(), time);
+            recorded.history().error(id, error);
+            recorded.exceptions().put(id, kind);
+          });
       client.lastThrown = thrown;
       throw thrown;
     } finally {
@@ -187,29 +229,24 @@ public final class Recorder {
   public <E extends Exception> void run(String function, @Nullable Object input, Action<E> action)
       throws E {
     Objects.requireNonNull(action, "action");
-    this.<@Nullable Object, E>call(
+    this.<@Nullable Object, E>record(
         function,
         input,
         () -> {
           action.run();
           return null;
-        });
+        },
+        false);
   }
 
-  private static ValueSlot kept(@Nullable Object value) {
-    ValueSlot slot = new ValueSlot();
-    slot.keep(value);
-    return slot;
-  }
-
-  private Outcome outcomeOf(Throwable thrown) {
+  private @Nullable Outcome statedOutcome(Throwable thrown) {
     for (Class<?> type = thrown.getClass(); type != null; type = type.getSuperclass()) {
       Outcome stated = shared.outcomes.get(type);
       if (stated != null) {
         return stated;
       }
     }
-    return Outcome.UNKNOWN;
+    return null;
   }
 
   /**
@@ -217,7 +254,7 @@ public final class Recorder {
    */
   public void fault(String name) {
     Objects.requireNonNull(name, "name");
-    shared.log.append((to, time) -> to.mark(Faults.NEMESIS, name, "", time));
+    shared.log.append((recorded, time) -> recorded.history().mark(Faults.NEMESIS, name, "", time));
   }
 
   /**
@@ -236,6 +273,7 @@ public final class Recorder {
     Rounds.run(
         threads,
         rounds,
+        shared.strict,
         (thread, round) -> {
           Client client =
               shared.clients.computeIfAbsent(
@@ -252,15 +290,17 @@ public final class Recorder {
 
   /** The history so far. A call that has not returned has an unknown outcome. */
   public History history() {
-    return shared.log.history();
+    return shared.log.read().history().build();
   }
 
   /**
-   * Checks the history so far. If it passes with unchecked results or by an assumed unit, the notes
-   * are printed to standard error.
+   * Checks the history so far. A pass prints its figures to standard output, and warnings to
+   * standard error: of exceptions that {@link #onException} has not named, of next to no overlap,
+   * of unchecked results, and of an assumed unit.
    *
    * @throws AssertionError with the explanation and the path of an HTML report, if the history is
-   *     invalid, undecided or ambiguous, or if no call succeeded
+   *     invalid, undecided or ambiguous, if no call succeeded, or at a warning if the recorder is
+   *     {@link #strict}
    * @throws io.holdfast.checker.history.HistoryException if the model does not know an operation
    */
   public void assertLinearizable(Model<?> model) {
@@ -275,8 +315,16 @@ public final class Recorder {
   /** The same, with the meanings of results and the unit of TTLs for a built-in model. */
   public void assertLinearizable(Model<?> model, CheckOptions limits, ReadOptions reading) {
     Objects.requireNonNull(model, "model");
-    History history = Review.of(model, history(), reading).history();
-    new Assertion(model, new LinearizabilityChecker(limits).judge(model, history))
-        .enforce(shared.reports);
+    EventLog.Recorded recorded = shared.log.read();
+    History history = recorded.history().build();
+    Judgement judgement;
+    try {
+      History reviewed = Review.of(model, history, reading).history();
+      judgement = new LinearizabilityChecker(limits).judge(model, reviewed);
+    } catch (HistoryException | IllegalStateException thrown) {
+      throw Futures.advised(thrown, history);
+    }
+    Exposure exposure = new Exposure(history, recorded.exceptions(), model.isPartitionedByKey());
+    new Assertion(model, judgement, history, exposure).enforce(shared.reports, shared.strict);
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.checker;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -8,11 +9,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs the threads of {@link Recorder#repeat}. */
 final class Rounds {
+  /** A thread that has begun so many rounds in a row runs alone. */
+  private static final int ROUNDS_ALONE_MAX = 4;
+
+  /** About a time slice, so that the thread is on a processor when another one gets a processor. */
+  private static final Duration WAIT_MAX = Duration.ofMillis(4);
+
+  /** No thread waits later than this after the start. */
+  private static final Duration WAITS_END = Duration.ofSeconds(10);
+
+  private final AtomicInteger begun = new AtomicInteger();
+  private final long startNanos = System.nanoTime();
+  private final boolean waitsForCompany;
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final AtomicInteger starting;
   private final AtomicInteger running;
 
-  private Rounds(int threads) {
+  private Rounds(int threads, boolean waitsForCompany) {
+    this.waitsForCompany = waitsForCompany;
     starting = new AtomicInteger(threads);
     running = new AtomicInteger(threads);
   }
@@ -20,8 +34,8 @@ final class Rounds {
   /**
    * Fails without waiting for the others, which may wait for a lock that the failed thread holds.
    */
-  static void run(int threads, int rounds, Recorder.Round work) {
-    Rounds all = new Rounds(threads);
+  static void run(int threads, int rounds, boolean waitsForCompany, Recorder.Round work) {
+    Rounds all = new Rounds(threads, waitsForCompany);
     List<Thread> started = new ArrayList<>();
     try {
       for (int number = 0; number < threads; number++) {
@@ -59,7 +73,17 @@ final class Rounds {
       Thread.yield();
     }
     try {
+      int ticket = 0;
+      int alone = 0;
       for (int round = 0; round < rounds && !ended.isDone(); round++) {
+        if (waitsForCompany) {
+          if (alone >= ROUNDS_ALONE_MAX) {
+            awaitCompany(ticket);
+          }
+          int before = ticket;
+          ticket = begun.incrementAndGet();
+          alone = ticket == before + 1 ? alone + 1 : 0;
+        }
         work.run(thread, round);
       }
       if (running.decrementAndGet() == 0) {
@@ -67,6 +91,20 @@ final class Rounds {
       }
     } catch (Throwable thrown) {
       ended.completeExceptionally(thrown);
+    }
+  }
+
+  /**
+   * On a busy machine, each thread would otherwise finish within its first time slice. It spins,
+   * because calls only overlap while two threads are on processors.
+   */
+  private void awaitCompany(int ticket) {
+    long untilNanos =
+        Math.min(System.nanoTime() - startNanos + WAIT_MAX.toNanos(), WAITS_END.toNanos());
+    while (begun.get() == ticket
+        && running.get() > 1
+        && System.nanoTime() - startNanos < untilNanos) {
+      Thread.onSpinWait();
     }
   }
 }

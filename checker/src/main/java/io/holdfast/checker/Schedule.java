@@ -143,7 +143,9 @@ final class Schedule<S> {
       long before = deadline.remainingNanos();
       task.explain(deadline.sooner(explanationNanos.get()), deadline);
       explanationNanos.addAndGet(deadline.remainingNanos() - before);
+      task.auditModel(deadline);
     }
+    task.advise();
     verdicts[waiting.partition()] = task.verdict(partitions.key(waiting.partition()));
   }
 

@@ -1,15 +1,12 @@
 package io.holdfast.checker;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Step;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -32,16 +29,8 @@ class RecorderMessagesTest {
                 () -> {
                   throw new IOException("typo");
                 }));
-    ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    PrintStream before = System.err;
-    System.setErr(new PrintStream(printed, true, UTF_8));
-    try {
-      recorder.assertLinearizable(SUM);
-    } finally {
-      System.setErr(before);
-    }
 
-    assertThat(printed.toString(UTF_8))
+    assertThat(Printed.by(() -> recorder.assertLinearizable(SUM)).err())
         .containsOnlyOnce("no call of")
         .contains("bump succeeded", "typo");
   }

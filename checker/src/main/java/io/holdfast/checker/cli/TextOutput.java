@@ -115,7 +115,7 @@ final class TextOutput {
         lines.add("    - " + sentence);
       }
       if (!why.minimalProven()) {
-        lines.add("    A shorter explanation may exist; the search for it timed out.");
+        lines.add("    A shorter explanation may exist; the search for it did not finish.");
       }
     } else if (partition.evidence() instanceof Unexplained && !key.isEmpty()) {
       lines.add("  " + key + "invalid");

@@ -75,7 +75,7 @@ public final class Causes<S> {
   }
 
   private Optional<Cause> find(Replay.Route prefix) {
-    Replay<S> replay = new Replay<>(model);
+    Replay<S> replay = Replay.explaining(model);
     List<Replay<S>> recent = new ArrayList<>();
     for (int place = 0; place < order.length; place++) {
       if (order.length - place <= RECENT_MAX) {

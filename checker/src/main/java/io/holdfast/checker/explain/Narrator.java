@@ -94,7 +94,7 @@ public final class Narrator {
   }
 
   private String describe(Operation operation) {
-    return history.withRecordedName(operation.id(), model.describe(operation));
+    return history.described(operation.id(), model.describe(operation));
   }
 
   /** The process and its operation, with times. */
@@ -202,7 +202,7 @@ public final class Narrator {
   /** The request without the answer. */
   private String asked(int id) {
     Operation told = history.operation(id);
-    return describe(
+    Operation request =
         new Operation(
             told.id(),
             told.process(),
@@ -214,7 +214,8 @@ public final class Narrator {
             told.invokedAt(),
             told.returnedAt(),
             told.invokedNanos(),
-            told.returnedNanos()));
+            told.returnedNanos());
+    return history.withRecordedName(id, model.describe(request));
   }
 
   /**

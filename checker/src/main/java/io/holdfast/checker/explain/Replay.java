@@ -4,6 +4,7 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Evidence.Refusal;
@@ -27,6 +28,9 @@ public final class Replay<S> {
   private static final int REFUSALS_MAX = 64;
 
   private final Model<S> model;
+
+  /** Whether a verdict depends on it, and not only an explanation. */
+  private final boolean isJudging;
 
   /** The state if there is only one, which is nearly always the case. */
   private S state;
@@ -67,8 +71,18 @@ public final class Replay<S> {
 
   /** Starts at the model's initial state. */
   public Replay(Model<S> model) {
+    this(model, true);
+  }
+
+  private Replay(Model<S> model, boolean isJudging) {
     this.model = model;
+    this.isJudging = isJudging;
     state = model.initial();
+  }
+
+  /** The same, but an exception of a user's model counts as a refusal. */
+  static <S> Replay<S> explaining(Model<S> model) {
+    return new Replay<>(model, false);
   }
 
   /** The replay of the operations with these ids, in this order. */
@@ -78,7 +92,7 @@ public final class Replay<S> {
 
   /** The replay of this route. */
   public static <S> Replay<S> of(Model<S> model, History history, Route route) {
-    Replay<S> replay = new Replay<>(model);
+    Replay<S> replay = explaining(model);
     for (int id : route.order) {
       replay.apply(history.operation(id), route);
     }
@@ -95,7 +109,7 @@ public final class Replay<S> {
 
   /** A replay in the same state, which goes on independently. */
   Replay<S> copy() {
-    Replay<S> copy = new Replay<>(model);
+    Replay<S> copy = new Replay<>(model, isJudging);
     copy.state = state;
     copy.states = states;
     return copy;
@@ -109,7 +123,7 @@ public final class Replay<S> {
   public Optional<Step.Refused<S>> apply(Operation operation) {
     if (states.isEmpty()) {
       Deadline.poll();
-      Step<S> step = model.step(state, operation);
+      Step<S> step = step(state, operation);
       if (step instanceof Step.To<S> to) {
         state = to.state();
         return Optional.empty();
@@ -119,7 +133,7 @@ public final class Replay<S> {
     Step.Refused<S> refusal = null;
     for (S each : possible()) {
       Deadline.poll();
-      Step<S> step = model.step(each, operation);
+      Step<S> step = step(each, operation);
       if (step instanceof Step.To<S> to) {
         reached.add(to.state());
       } else if (step instanceof Step.ToAny<S> any) {
@@ -138,6 +152,22 @@ public final class Replay<S> {
     state = reached.iterator().next();
     states = reached.size() > 1 ? reached : Set.of();
     return Optional.empty();
+  }
+
+  /**
+   * An explanation also tries operations where no order of the history has them, which a user's
+   * model need not expect.
+   */
+  private Step<S> step(S from, Operation operation) {
+    try {
+      return model.step(from, operation);
+    } catch (RuntimeException | AssertionError thrown) {
+      if (isJudging || Models.isBuiltIn(model)) {
+        throw thrown;
+      }
+      Deadline.poll();
+      return Step.refused(() -> "the model throws " + thrown);
+    }
   }
 
   /** The same, and then follows the route's guide. */

@@ -153,6 +153,20 @@ public final class History {
     return at < 0 ? text : text.substring(0, at) + recorded + text.substring(at + name.length());
   }
 
+  /**
+   * A model's description of the operation, with its recorded name. If it has only the request, a
+   * result of {@code null} is added.
+   */
+  public String described(int id, String text) {
+    boolean lacksNull = false;
+    if (columns.nullResults.get(id) && outcome(id) == Outcome.OK) {
+      Object input = columns.inputs.get(id);
+      String name = functions.get(functionId(id));
+      lacksNull = text.equals(input == null ? name : name + " " + PlainValues.shown(input));
+    }
+    return withRecordedName(id, text) + (lacksNull ? " returned null" : "");
+  }
+
   /** The distinct keys, in the order of their first appearance. */
   public List<String> keys() {
     return keys;

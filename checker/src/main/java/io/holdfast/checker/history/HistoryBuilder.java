@@ -3,6 +3,7 @@ package io.holdfast.checker.history;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -60,6 +61,7 @@ public final class HistoryBuilder {
   Map<Integer, String> errors = new HashMap<>();
   Map<Long, String> processNames = new HashMap<>();
   Details details = new Details();
+  BitSet nullResults = new BitSet();
   boolean timed;
 
   /** Whether some events had earlier times than those recorded before them. */
@@ -102,6 +104,7 @@ public final class HistoryBuilder {
     inputs = from.inputs;
     outputs = from.outputs;
     details = from.details;
+    nullResults = from.derived ? from.nullResults : (BitSet) from.nullResults.clone();
     timed = from.timed;
     disordered = from.disordered;
     checksNilInTransactions = from.checksNilInTransactions;
@@ -312,6 +315,11 @@ public final class HistoryBuilder {
   /** Sets the name by which explanations and reports call the process. */
   public void nameProcess(long process, String name) {
     processNames.put(process, name);
+  }
+
+  /** Records that the operation's result is {@code null}, rather than that it has none. */
+  public void returnedNull(int id) {
+    nullResults.set(id);
   }
 
   /** Records the error that the client saw. */

@@ -4,6 +4,7 @@ import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,13 +17,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The one form in which the built-in models compare values, however they were recorded. */
 public final class PlainValues {
   private static final int DIGITS_MAX = 400;
   private static final int DEPTH_MAX = 250;
+  private static final int SHOWN_MAX = 200;
 
   /** A value that is nested deeper than {@link #DEPTH_MAX}, or contains itself. */
   private static final class TooDeep extends RuntimeException {
@@ -38,23 +39,30 @@ public final class PlainValues {
    * content. Objects of other classes are kept, and compared with their {@code equals}.
    */
   public static @Nullable Object of(@Nullable Object value) {
+    return of(value, null);
+  }
+
+  /** The same; with {@code arrays}, primitive arrays are kept there instead of being boxed. */
+  static @Nullable Object of(@Nullable Object value, @Nullable ArrayCopies arrays) {
     try {
-      return copy(value, 0);
+      return copy(value, 0, arrays);
     } catch (TooDeep e) {
       return value;
     }
   }
 
-  private static @Nullable Object copy(@Nullable Object value, int depth) {
+  private static @Nullable Object copy(
+      @Nullable Object value, int depth, @Nullable ArrayCopies arrays) {
     if (value == null
         || value instanceof String
         || value instanceof Long
         || value instanceof LockValue
-        || value instanceof Boolean) {
+        || value instanceof Boolean
+        || value instanceof ArrayCopies.Copy) {
       return value;
     }
     if (value instanceof Literal literal) {
-      return copy(literal.value(), depth);
+      return copy(literal.value(), depth, arrays);
     }
     if (depth > DEPTH_MAX) {
       throw new TooDeep();
@@ -69,33 +77,39 @@ public final class PlainValues {
       return flag.get();
     }
     if (value instanceof Optional<?> optional) {
-      return copy(optional.orElse(null), depth + 1);
+      return copy(optional.orElse(null), depth + 1, arrays);
     }
     if (value instanceof Map<?, ?> map) {
       Map<@Nullable Object, @Nullable Object> copy = new LinkedHashMap<>();
-      map.forEach((key, its) -> copy.put(copy(key, depth + 1), copy(its, depth + 1)));
+      map.forEach(
+          (key, its) -> copy.put(copy(key, depth + 1, arrays), copy(its, depth + 1, arrays)));
       return copy;
     }
-    return value instanceof Collection || value.getClass().isArray() ? list(value, depth) : value;
+    boolean isArray = value.getClass().isArray();
+    if (arrays != null && isArray && !(value instanceof Object[])) {
+      return arrays.of(value);
+    }
+    return isArray || value instanceof Collection ? list(value, depth, arrays) : value;
   }
 
-  private static List<@Nullable Object> list(Object elements, int depth) {
+  private static List<@Nullable Object> list(
+      Object elements, int depth, @Nullable ArrayCopies arrays) {
     Object array = elements instanceof Collection<?> all ? all.toArray() : elements;
     List<@Nullable Object> list = new ArrayList<>(Array.getLength(array));
     if (array instanceof Object[] objects) {
       for (Object element : objects) {
-        list.add(copy(element, depth + 1));
+        list.add(copy(element, depth + 1, arrays));
       }
     } else {
       for (int i = 0; i < Array.getLength(array); i++) {
-        list.add(copy(Array.get(array, i), depth + 1));
+        list.add(copy(Array.get(array, i), depth + 1, arrays));
       }
     }
     if (elements instanceof Set) {
       // Equal sets must become equal lists. Equal elements have equal hash codes.
       list.sort(
           Comparator.<@Nullable Object>comparingInt(it -> it == null ? 0 : it.hashCode())
-              .thenComparing(PlainValues::shown));
+              .thenComparing(it -> ValueText.of(it, Integer.MAX_VALUE)));
     }
     return list;
   }
@@ -178,16 +192,22 @@ public final class PlainValues {
     };
   }
 
-  /** The value for an explanation, with its texts in quotes so that "3" differs from 3. */
+  /**
+   * The value for an explanation, with its texts in quotes so that "3" differs from 3. Arrays
+   * appear by content, and a long value is shortened.
+   */
   public static String shown(@Nullable Object value) {
-    if (value instanceof List<?> list) {
-      return list.stream().map(PlainValues::shown).collect(Collectors.joining(", ", "[", "]"));
+    return ValueText.of(value, SHOWN_MAX);
+  }
+
+  /** The text; of a long one, what is around its first difference from the other. */
+  public static String excerpt(String text, String other) {
+    if (text.length() <= SHOWN_MAX) {
+      return text;
     }
-    if (value instanceof Map<?, ?> map) {
-      return map.entrySet().stream()
-          .map(field -> field.getKey() + "=" + shown(field.getValue()))
-          .collect(Collectors.joining(", ", "{", "}"));
-    }
-    return value instanceof String text ? '"' + text + '"' : String.valueOf(value);
+    int from =
+        Math.max(0, Arrays.mismatch(text.toCharArray(), other.toCharArray()) - SHOWN_MAX / 2);
+    int to = Math.min(text.length(), from + SHOWN_MAX);
+    return (from > 0 ? "... " : "") + text.substring(from, to) + (to < text.length() ? " ..." : "");
   }
 }

@@ -97,6 +97,12 @@ public final class ValueSlot {
     recorded = value;
   }
 
+  /** The same, where a primitive array costs no more than one copy of it. */
+  public void keep(@Nullable Object value, ArrayCopies arrays) {
+    setPlain(PlainValues.of(value, arrays));
+    recorded = value;
+  }
+
   /** Holds a value that a reader made and nobody changes, so that it needs no copy. */
   public void setParsed(@Nullable Object value) {
     if (Literal.occursIn(value)) {

@@ -1,9 +1,11 @@
 package io.holdfast.checker.model;
 
+import io.holdfast.checker.history.ArrayView;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  * The sequential specification of an object: a pure value, safe for use by many threads.
  *
  * <p>A model needs {@link #name}, {@link #initial} and {@link #step}; the rest has defaults. States
- * must have {@code equals} and {@code hashCode}; records do. A step that leads {@linkplain
- * Step.ToAny to one of several states} makes the model non-deterministic: the check then follows
- * all of them at once.
+ * must be immutable and have {@code equals} and {@code hashCode}; records do. Equal states must
+ * behave alike, because the search keeps only one of them. A step that leads {@linkplain Step.ToAny
+ * to one of several states} makes the model non-deterministic: the check then follows all of them
+ * at once.
  *
  * @param <S> type of the states
  */
@@ -24,7 +27,16 @@ public interface Model<S> {
    * @param step as {@link #step}; it must not modify the state that it is given
    */
   static <S> Model<S> of(S initial, BiFunction<S, Operation, Step<S>> step) {
+    return of(initial, Set.of(), step);
+  }
+
+  /**
+   * The same, with the names of the operations that {@linkplain #isReadOnly only read}, which can
+   * make the search much shorter.
+   */
+  static <S> Model<S> of(S initial, Set<String> reads, BiFunction<S, Operation, Step<S>> step) {
     Objects.requireNonNull(step, "step");
+    Set<String> readOnly = Set.copyOf(reads);
     return new Model<>() {
       @Override
       public String name() {
@@ -40,6 +52,11 @@ public interface Model<S> {
       public Step<S> step(S state, Operation operation) {
         return Objects.requireNonNull(
             step.apply(state, operation), () -> "it returned no step for " + describe(operation));
+      }
+
+      @Override
+      public boolean isReadOnly(Operation operation) {
+        return readOnly.contains(operation.function());
       }
 
       /** Unlike a file's, a recorded result that equals the input is no mere repetition. */
@@ -156,7 +173,7 @@ public interface Model<S> {
 
   /** The state in words. */
   default String describeState(S state) {
-    return Objects.toString(state);
+    return ArrayView.of(state) == null ? Objects.toString(state) : PlainValues.shown(state);
   }
 
   /** Roughly how many bytes of heap the state takes, for the memory budget. */

@@ -2,7 +2,6 @@ package io.holdfast.checker.model;
 
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
-import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.verdict.Violation;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -67,17 +66,7 @@ public sealed interface Step<S> {
     }
     return operation.isPending() || Objects.deepEquals(expected, output)
         ? to(next)
-        : refused(() -> "it must return " + contrasted(expected, output));
-  }
-
-  /** Names the classes if the values would read the same. */
-  private static String contrasted(@Nullable Object expected, @Nullable Object output) {
-    String shown = PlainValues.shown(expected);
-    return expected != null && output != null && shown.equals(PlainValues.shown(output))
-        ? "the %s %s, which does not equal the recorded %s"
-            .formatted(
-                expected.getClass().getSimpleName(), shown, output.getClass().getSimpleName())
-        : shown;
+        : refused(() -> "it must return " + Texts.contrasted(expected, output));
   }
 
   /** The operation leads to one of these states. */

@@ -1,11 +1,14 @@
 package io.holdfast.checker.model;
 
+import io.holdfast.checker.history.ArrayView;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.vocabulary.Meaning;
 import io.holdfast.checker.vocabulary.Observed;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Puts values and outcomes into words, and shortens long texts. */
@@ -40,7 +43,7 @@ final class Texts {
   static String unlike(@Nullable Object value, @Nullable Object other) {
     String shown = PlainValues.shown(value);
     if (value == null || !value.toString().equals(String.valueOf(other))) {
-      return shown;
+      return shown + (shown.equals(PlainValues.shown(other)) ? difference(value, other) : "");
     }
     String type =
         value instanceof String
@@ -51,6 +54,40 @@ final class Texts {
                     ? "list"
                     : value instanceof Map ? "map" : value.getClass().getSimpleName();
     return "the " + type + " " + shown;
+  }
+
+  /** What the value has where it first differs from the other; empty if their texts are equal. */
+  private static String difference(@Nullable Object value, @Nullable Object other) {
+    List<?> own = value instanceof List<?> list ? list : ArrayView.of(value);
+    List<?> others = other instanceof List<?> list ? list : ArrayView.of(other);
+    if (own == null || others == null) {
+      String text = String.valueOf(value);
+      String otherText = String.valueOf(other);
+      return text.equals(otherText) ? "" : " with " + quotedUnlike(text, otherText);
+    }
+    Iterator<?> rest = others.iterator();
+    int index = 0;
+    for (Object element : own) {
+      Object its = rest.hasNext() ? rest.next() : null;
+      if (!Objects.deepEquals(element, its)) {
+        return " with %s at index %s".formatted(contrasted(element, its), index);
+      }
+      index++;
+    }
+    return "";
+  }
+
+  /** The value, with what tells it from the other one if they would read the same. */
+  static String contrasted(@Nullable Object value, @Nullable Object other) {
+    String shown = PlainValues.shown(value);
+    if (value == null || other == null || !shown.equals(PlainValues.shown(other))) {
+      return shown;
+    }
+    String difference = difference(value, other);
+    return difference.isEmpty()
+        ? "the %s %s, which does not equal the recorded %s"
+            .formatted(value.getClass().getSimpleName(), shown, other.getClass().getSimpleName())
+        : shown + difference;
   }
 
   /** The text in quotes; of a long one the beginning and the end, where histories differ. */

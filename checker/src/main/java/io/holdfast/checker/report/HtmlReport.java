@@ -270,7 +270,7 @@ public final class HtmlReport {
           operation.outcome().name().toLowerCase(Locale.ROOT),
           operation.invokedNanos() - originNanos,
           returned ? operation.returnedNanos() - originNanos : null,
-          shorten(history.withRecordedName(id, model.describe(operation)))
+          shorten(history.described(id, model.describe(operation)))
               + (inferred.get(id) ? Narrator.INFERRED : ""),
           history.invokedLine(id),
           operation.invokedAt(),

@@ -1,5 +1,6 @@
 package io.holdfast.checker.search;
 
+import io.holdfast.checker.model.Models;
 import io.holdfast.checker.search.PartitionSearch.Core;
 import io.holdfast.checker.time.Deadline;
 import java.util.Arrays;
@@ -250,9 +251,16 @@ final class Minimizer<S> {
 
   private Search.Progress run(Search<S> search, long stepsMax) {
     Search.Progress progress = Search.Progress.UNFINISHED;
-    while (progress == Search.Progress.UNFINISHED && search.steps() < stepsMax) {
-      Deadline.poll();
-      progress = search.run(STEPS_PER_RUN);
+    try {
+      while (progress == Search.Progress.UNFINISHED && search.steps() < stepsMax) {
+        Deadline.poll();
+        progress = search.run(STEPS_PER_RUN);
+      }
+    } catch (RuntimeException | AssertionError thrown) {
+      // With operations left out, a user's model meets states that the history never reaches.
+      if (thrown instanceof MemoryBudget.Exhausted || Models.isBuiltIn(operations.model)) {
+        throw thrown;
+      }
     }
     return progress;
   }

@@ -37,6 +37,7 @@ public final class PartitionSearch<S> {
   private long stepsBeforeParts;
   private int[] order = new int[0];
   private int accused = -1;
+  private List<S> latestStates = List.of();
 
   private record Running<S>(Search<S> search, Transitions<S> transitions) {}
 
@@ -133,10 +134,16 @@ public final class PartitionSearch<S> {
   /** Gives back all memory; the search cannot go on after that. */
   public void abandon() {
     if (running != null) {
+      latestStates = running.transitions().latest();
       running.search().releaseMemory();
       running.transitions().releaseMemory();
       running = null;
     }
+  }
+
+  /** After {@link #abandon}: a sample of the states that the search has reached. */
+  public List<S> latestStates() {
+    return latestStates;
   }
 
   /** The longest order of a beginning of the operations that about this many steps find. */

@@ -138,6 +138,11 @@ final class Transitions<S> {
     return single(states.get(state));
   }
 
+  /** One of the states that were reached last, in a list because it may be null. */
+  List<S> latest() {
+    return members(states.get(states.size() - 1)).stream().limit(1).toList();
+  }
+
   void releaseMemory() {
     budget.release(reservedBytes);
     reservedBytes = 0;

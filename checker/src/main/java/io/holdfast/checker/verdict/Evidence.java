@@ -43,6 +43,8 @@ public sealed interface Evidence {
       List<Refusal> refusals,
       int inferred)
       implements Evidence {
+    private static final String FAULTY_MODEL = "the model breaks its contract";
+
     /** A counterexample that assumes no effect of an operation of unknown outcome. */
     public Counterexample(
         Violation violation,
@@ -81,6 +83,26 @@ public sealed interface Evidence {
       List<Moment> all = Stream.concat(Stream.of(first), steps.stream()).toList();
       return new Counterexample(
           violation, summary, all, decisive, minimal, minimalProven, prefix, refusals, inferred);
+    }
+
+    /** The same explanation, after a sentence that shows how the model breaks its contract. */
+    public Counterexample byFaultyModel(String witness) {
+      return new Counterexample(
+              violation,
+              "This verdict may be wrong, because " + FAULTY_MODEL + ". " + summary,
+              steps,
+              decisive,
+              minimal,
+              minimalProven,
+              prefix,
+              refusals,
+              inferred)
+          .beginningWith(new Moment(-1, FAULTY_MODEL, witness));
+    }
+
+    /** Whether the first step shows that the model breaks its contract. */
+    public boolean blamesModel() {
+      return steps.get(0).operation() < 0 && steps.get(0).caption().equals(FAULTY_MODEL);
     }
 
     /** Id of the operation that cannot be. */

@@ -1,0 +1,337 @@
+package io.holdfast.checker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.holdfast.checker.history.HistoryBuilder;
+import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Models;
+import io.holdfast.checker.model.Step;
+import io.holdfast.checker.verdict.Evidence;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** A failure blames the model, the recording or the object, whichever is at fault. */
+class ModelAuditTest extends RecorderFixture {
+  private static final String FAULTY = "the model is faulty";
+  private static final String REFUTED = "the history is not linearizable";
+
+  /** A cache of two keys that evicts the least recently used. */
+  private static Model<Collection<Object>> lru(UnaryOperator<Collection<Object>> copy) {
+    return Model.of(
+        copy.apply(List.of()),
+        (keys, op) -> {
+          if (op.function().equals("size")) {
+            return Step.expect(op, keys.size(), keys);
+          }
+          Collection<Object> next = copy.apply(keys);
+          boolean hit = next.remove(op.input());
+          next.add(op.input());
+          if (next.size() > 2) {
+            next.remove(next.iterator().next());
+          }
+          return Step.expect(op, hit, next);
+        });
+  }
+
+  /** A key in upper case is a hit. */
+  private void put(String keys) {
+    twice(recorder, "size", () -> 0);
+    for (char key : keys.toCharArray()) {
+      recorder.call(
+          "put", String.valueOf(Character.toLowerCase(key)), () -> Character.isUpperCase(key));
+    }
+  }
+
+  @Test
+  void equalSetsInAnotherOrderAreShownWithTheOperationsThatTellThemApart() {
+    put("abAcA");
+
+    assertThat(failure(lru(ArrayList::new))).isNull();
+    assertThat(failure(lru(LinkedHashSet::new)))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageStartingWith(FAULTY)
+        .hasMessageContainingAll(
+            "[\"a\", \"b\"] and [\"b\", \"a\"] are equal",
+            "after 'put \"c\" returned false', 'put \"a\" returned true' is legal only from the second",
+            "is impossible",
+            "report: ");
+  }
+
+  @Test
+  void aPassThatOnlyEqualStatesAllowIsBlamedOnThemToo() {
+    put("abAcB");
+
+    assertThat(failure(lru(LinkedHashSet::new))).hasMessageContaining("are equal, but behave");
+  }
+
+  @Test
+  void anOrderThatNoStepReadsIsNoFault() {
+    twice(recorder, "size", () -> 0);
+    List.of("a", "b", "a", "b", "a").forEach(key -> recorder.run("touch", key, () -> {}));
+    recorder.call("size", () -> 3);
+    Model<Set<Object>> model =
+        Model.of(
+            Set.of(),
+            (keys, op) -> {
+              if (op.function().equals("size")) {
+                return Step.expect(op, keys.size(), keys);
+              }
+              Set<Object> next = new LinkedHashSet<>(keys);
+              next.remove(op.input());
+              next.add(op.input());
+              return Step.to(next);
+            });
+
+    assertThat(failure(model)).hasMessageStartingWith(REFUTED);
+  }
+
+  private record Versioned(int value, int version) {
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Versioned that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+      return value;
+    }
+
+    @Override
+    public String toString() {
+      return "value " + value;
+    }
+  }
+
+  @Test
+  void aFieldThatEqualsLeavesOutIsShown() {
+    twice(recorder, "version", () -> 0);
+    List.of(1, 0, 2).forEach(value -> recorder.run("set", value, () -> {}));
+    recorder.call("version", () -> 3);
+    Model<Versioned> model =
+        Model.of(
+            new Versioned(0, 0),
+            (state, op) ->
+                op.function().equals("set")
+                    ? Step.to(new Versioned((int) op.input(), state.version() + 1))
+                    : Step.expect(op, state.version(), state));
+
+    assertThat(failure(model))
+        .hasMessageStartingWith(FAULTY)
+        .hasMessageContainingAll("Versioned[value=0, version=0]", "Versioned[value=0, version=2]");
+  }
+
+  @Test
+  void aChangeOfTheSharedInitialStateIsShown() {
+    AtomicBoolean absent = new AtomicBoolean(true);
+    twice(recorder, "add", () -> absent.getAndSet(false));
+
+    assertThat(failure(Model.of(new HashSet<>(), (set, op) -> Step.expect(op, set.add("a"), set))))
+        .hasMessageContaining("changed the state [] to [\"a\"]");
+  }
+
+  private static final class Count {
+    private int count;
+  }
+
+  @Test
+  void aChangeOfAClassWithoutEqualsOrTextIsShown() {
+    recorder.call("next", () -> 1);
+    recorder.call("next", () -> 2);
+
+    assertThat(failure(Model.of(new Count(), (it, op) -> Step.expect(op, ++it.count, it))))
+        .hasMessageContaining("changed the state Count[count=0] to Count[count=");
+  }
+
+  @Test
+  void aChangeOfALaterStateIsShownWithItsOperation() {
+    recorder.run("add", "a", () -> {});
+    AtomicBoolean present = new AtomicBoolean(true);
+    twice(recorder, "poll", () -> present.getAndSet(false) ? "a" : "b");
+    Model<ArrayDeque<Object>> model =
+        Model.of(
+            new ArrayDeque<>(),
+            (queue, op) ->
+                op.function().equals("add")
+                    ? Step.to(new ArrayDeque<>(List.of(op.input())))
+                    : Step.expect(op, queue.poll(), queue));
+
+    assertThat(failure(model))
+        .hasMessageStartingWith(FAULTY)
+        .hasMessageMatching("(?s).*'poll returned \"[ab]\"' changed the state \\[\"a\"] to \\[].*");
+  }
+
+  private static final class Hashed {
+    private final int value;
+    private int cached;
+
+    Hashed(int value) {
+      this.value = value;
+    }
+
+    int doubled() {
+      cached = cached == 0 ? 2 * value : cached;
+      return cached;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Hashed that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+      return value;
+    }
+  }
+
+  @Test
+  void aCachedValueIsNoChange() {
+    twice(recorder, "get", () -> 3);
+
+    assertThat(failure(Model.of(new Hashed(1), (it, op) -> Step.expect(op, it.doubled(), it))))
+        .hasMessageStartingWith(REFUTED);
+  }
+
+  @Test
+  void aReadThatChangesTheStateIsShown() {
+    recorder.run("bump", () -> {});
+    recorder.repeat(
+        1,
+        1,
+        (thread, round) ->
+            recorder.run(
+                "bump",
+                () -> {
+                  throw new IOException();
+                }));
+    twice(recorder, "get", () -> 2);
+    Model<Integer> model =
+        Model.of(
+            0,
+            Set.of("bump", "get"),
+            (n, op) -> op.function().equals("bump") ? Step.to(n + 1) : Step.expect(op, n, n));
+
+    assertThat(failure(model))
+        .hasMessageContaining("'bump' as a read, but it led from the state 0 to 1");
+  }
+
+  @Test
+  void aReadThatCopiesAStateWithoutEqualsIsNoFault() {
+    twice(recorder, "get", () -> 1);
+    recorder.call("get", () -> 2);
+
+    assertThat(
+            failure(
+                Model.of(
+                    new int[] {1}, Set.of("get"), (it, op) -> Step.expect(op, it[0], it.clone()))))
+        .hasMessageStartingWith(REFUTED);
+  }
+
+  @Test
+  void aStepThatKeepsItsStateElsewhereIsShown() {
+    recorder.call("take", () -> true);
+    twice(recorder, "take", () -> false);
+    AtomicBoolean outside = new AtomicBoolean();
+
+    assertThat(
+            failure(Model.of(0, (n, op) -> Step.expect(op, !outside.getAndSet(!outside.get()), n))))
+        .hasMessageContaining("both allowed and refused");
+  }
+
+  @Test
+  void aModelThatThrowsOnlyWithoutSomeOperationsKeepsItsVerdict() {
+    twice(recorder, "size", () -> 0);
+    recorder.run("put", 1, () -> {});
+    recorder.call("take", () -> 1);
+    recorder.run("put", 2, () -> {});
+    recorder.call("take", () -> 3);
+    Model<List<Object>> queue =
+        Model.of(
+            List.of(),
+            (list, op) ->
+                switch (op.function()) {
+                  case "size" -> Step.expect(op, list.size(), list);
+                  case "put" -> Step.to(List.of(op.input()));
+                  default -> Step.expect(op, list.get(0), List.of());
+                });
+
+    assertThat(failure(queue))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageStartingWith(REFUTED)
+        .hasMessageContainingAll("take returned 3", "it must return 2");
+  }
+
+  @Test
+  void aFutureGetsItsAdviceFirstWhateverFails() {
+    recorder.call("read", CompletableFuture::new);
+    String advice = "read returned a java.util.concurrent.CompletableFuture";
+
+    assertThat(failure(Model.of(0, (n, op) -> Step.expect(op, n, n))))
+        .hasMessageStartingWith(advice)
+        .hasMessageContainingAll("wait for the result inside the call", "is impossible");
+    assertThat(failure(Model.of(0, (n, op) -> Step.to((int) op.output()))))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageStartingWith(advice);
+    assertThat(failure(Models.named("register")))
+        .isInstanceOf(HistoryException.class)
+        .hasMessageStartingWith(advice);
+    assertThat(failure(Model.of(0, (n, op) -> Step.to(n)))).isNull();
+  }
+
+  @Test
+  void anUndecidedVerdictNamesAStateWithoutEqualsAndTheReads() {
+    assertThat(undecided(Model.of(new int[1], (it, op) -> stepOf(op, it.clone()))))
+        .contains("contain the class int[], which lacks equals", "Model.of(initial, reads, step)");
+    assertThat(undecided(Model.of(0, Set.of("get"), (it, op) -> stepOf(op, 31 * it + op.id()))))
+        .doesNotContain("lacks equals", "reads");
+  }
+
+  private static <S> Step<S> stepOf(Operation operation, S next) {
+    return operation.function().equals("get") ? Step.refused(() -> "never") : Step.to(next);
+  }
+
+  private static String undecided(Model<?> model) {
+    HistoryBuilder history = new HistoryBuilder();
+    int writers = 30;
+    for (int process = 0; process < writers; process++) {
+      history.invoke(process, "add", "", process, process);
+    }
+    for (int process = 0; process < writers; process++) {
+      history.ok(process, null, writers + process);
+    }
+    history.invoke(0, "get", "", null, 100);
+    history.ok(0, 0, 101);
+    Evidence evidence =
+        new LinearizabilityChecker(CheckOptions.defaults().withMemoryLimitBytes(1 << 20))
+            .judge(model, history.build())
+            .verdict()
+            .partitions()
+            .get(0)
+            .evidence();
+    return ((Evidence.Undecided) evidence).explanation();
+  }
+
+  @Test
+  void anExceptionOfASoundModelIsNotBlamedOnItsStates() {
+    recorder.call("get", () -> "text");
+
+    Throwable thrown =
+        catchThrowable(
+            () -> recorder.assertLinearizable(Model.of(0, (n, op) -> Step.to((int) op.output()))));
+
+    assertThat(thrown).cause().isInstanceOf(ClassCastException.class);
+  }
+}
