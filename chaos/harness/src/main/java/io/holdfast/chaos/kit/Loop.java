@@ -147,7 +147,7 @@ final class Loop {
         if (ending == null) {
           hold.renewOnce();
         }
-      } catch (Exception | LinkageError e) {
+      } catch (Exception | Error e) {
         log(e);
       }
     }
@@ -201,7 +201,7 @@ final class Loop {
       task.run();
     } catch (Unavailable e) {
       fail(id, "unavailable", true, String.valueOf(e.getMessage()));
-    } catch (Exception | LinkageError e) {
+    } catch (Exception | Error e) {
       log(e);
       fail(id, "outcome-unknown", false, e.toString());
     }

@@ -95,6 +95,7 @@ class DriverKitTest {
 
   private void failureIsDefiniteOnlyIfNothingHappened() {
     fails(acquire("a", "broken \"{ü}\": $1\\\n\1", -1), "outcome-unknown", false, "\"{ü}\": $1\\");
+    fails(acquire("a", "broken badly", -1), "outcome-unknown", false, "badly");
     fails(acquire("a", "down", 50), "unavailable", true, "down");
     fails(driver.call(request("read")), "unsupported", true, "read");
     ObjectNode shared = request("acquire").put("client", "a").put("mode", "shared");

@@ -30,6 +30,9 @@ final class KitDriver {
   }
 
   private static AutoCloseable tryLock(String name, Hold hold) throws Exception {
+    if (name.equals("broken badly")) {
+      throw new AssertionError(name);
+    }
     if (name.startsWith("broken")) {
       throw new IOException(name);
     }
