@@ -167,6 +167,6 @@ PAIRS = {
         curator("5.6.0"),
         curator("5.7.0"),
         "--faults kill,pause --time-limit 40s --rate 20",
-        cause=None,
+        cause="revived",
     ),
 }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.LockDriver;
+import io.holdfast.chaos.history.LockMark;
 import io.holdfast.chaos.hold.Contender.Answer;
 import io.holdfast.chaos.workload.Caller.Held;
 import io.holdfast.chaos.workload.Claim;
@@ -54,6 +55,9 @@ final class ContendedHold {
   /** How long after the faults a holder whose connection has ended gets to notice that. */
   private static final long NOTICE_NANOS_MAX = 10_000_000_000L;
 
+  /** For how many ordinary TTLs after the faults a hold that was claimed again is contended. */
+  private static final int REVIVED_TTLS = 2;
+
   /** A driver's call may never return. */
   private static final long CLOSE_NANOS_MAX = 10_000_000_000L;
 
@@ -63,6 +67,13 @@ final class ContendedHold {
     STANDING,
     CLOSING,
     CLOSED
+  }
+
+  /** The holder's claim while the hold stands. Each follows the one before. */
+  private enum Reliance {
+    UNBROKEN,
+    LAPSED,
+    REVIVED
   }
 
   private final WorkloadContext context;
@@ -84,6 +95,7 @@ final class ContendedHold {
   private int endedFaults;
   private long lastEndNanos;
   private Claim claim = new Claim(0);
+  private Reliance reliance = Reliance.UNBROKEN;
   private @Nullable Loss loss;
   private boolean answered;
   private boolean taken;
@@ -244,6 +256,9 @@ final class ContendedHold {
 
   private void stand() {
     state = State.STANDING;
+    if (held != null && kind == HoldKind.EXCLUSIVE) {
+      held.hold().retain(); // Its client may claim it again after an outage.
+    }
     ofPeers.forEach((peer, driver) -> peerRound(peer, contender(driver), ROUND_NANOS));
     context.environment().after(ROUND_NANOS, this::mainRound);
     certifyLater();
@@ -273,7 +288,8 @@ final class ContendedHold {
                                     probe == Answer.GRANTED
                                         && it != Answer.NONE
                                         && isCalmSince(ended)
-                                        && !awaitsNotice()))
+                                        && !awaitsNotice()
+                                        && !awaitsExpiry()))
             .thenCompose(done -> readAndCompete(main))
             .thenCompose(done -> loops.pause(ROUND_NANOS))
             .thenRun(this::mainRound));
@@ -285,6 +301,17 @@ final class ContendedHold {
         && held != null
         && holder.isConnected(held)
         && context.environment().nowNanos() - Math.max(takenNanos, lastEndNanos) < NOTICE_NANOS_MAX;
+  }
+
+  /** A revived claim may rest on a lease that the service has restarted, and nobody renews. */
+  private boolean awaitsExpiry() {
+    if (reliance == Reliance.LAPSED) {
+      certify();
+    }
+    long calmNanos = context.environment().nowNanos() - lastEndNanos;
+    return reliance == Reliance.REVIVED
+        && !taken
+        && calmNanos < REVIVED_TTLS * context.load().sessionTtl().toNanos();
   }
 
   private boolean isCalmSince(int ended) {
@@ -365,8 +392,16 @@ final class ContendedHold {
   }
 
   private void certify() {
-    if (held != null && kind == HoldKind.EXCLUSIVE && context.has(Capability.LEASES)) {
-      holder.certify(held);
+    if (held == null || kind != HoldKind.EXCLUSIVE || !context.has(Capability.LEASES)) {
+      return;
+    }
+    boolean claims = holder.certify(held);
+    if (!claims && reliance == Reliance.UNBROKEN) {
+      reliance = Reliance.LAPSED;
+    } else if (claims && reliance == Reliance.LAPSED) {
+      reliance = Reliance.REVIVED;
+      String clause = "process " + held.process() + " claimed its hold again after it had lapsed";
+      LockMark.REVIVED.record(context.recorder(), locks() + HELD, clause);
     }
   }
 

@@ -162,9 +162,9 @@ final class Contender {
     return caller.isConnected(held);
   }
 
-  /** Records for how long the hold is certain. */
-  void certify(Held held) {
-    boolean unused = caller.certify(held);
+  /** Records for how long the hold is certain, and returns whether it is. */
+  boolean certify(Held held) {
+    return caller.certify(held);
   }
 
   /**

@@ -56,6 +56,8 @@ class FaultHoldsTest {
     REFUSES_TTL_ABOVE_A_MINUTE,
     REFUSES_EVERY_LONG_TTL,
     REPORTS_LOSS_AND_ENDS_ON_ABANDON,
+    REVIVES_A_LEASE_AND_RENEWS_IT,
+    REVIVES_A_LEASE_THAT_NOBODY_RENEWS,
     FORGETS_HOLDS,
     FORGETS_HOLDS_BEFORE_ITS_CAP,
     EXCLUDES_NOBODY_AFTER_A_FAULT,
@@ -235,6 +237,23 @@ class FaultHoldsTest {
         .anyMatch(it -> it.function().equals("late-release") && it.process().endsWith("/held"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "REVIVES_A_LEASE_AND_RENEWS_IT, valid",
+    "REVIVES_A_LEASE_THAT_NOBODY_RENEWS, invalid"
+  })
+  void holdThatIsClaimedAgainAfterAnOutageIsContendedUntilItsLeaseCanHaveEnded(
+      Trait trait, String verdict) throws IOException {
+    service.trait = trait;
+    Holds.Span span = begin(Optional.empty());
+    service.suffer();
+    span.end().run();
+    finish();
+
+    assertThat(verdict("leased-lock", HoldKind.EXCLUSIVE)).isEqualTo(verdict);
+    assertThat(history(HoldKind.EXCLUSIVE).marks()).anyMatch(it -> it.function().equals("revived"));
+  }
+
   private Holds.Span begin(Optional<String> endsHoldsWhy) {
     holds.start(Duration.ofSeconds(10));
     service.runUntil(() -> holds.prepare(endsHoldsWhy));
@@ -284,7 +303,15 @@ class FaultHoldsTest {
         held.clear();
       } else if (trait == Trait.FORGETS_TOKENS) {
         tokens.clear();
+      } else if (revives()) {
+        long restarted = (trait == Trait.REVIVES_A_LEASE_AND_RENEWS_IT ? 1_000 : 3) * SECOND;
+        held.replaceAll((key, lease) -> new Lease(lease.token(), now + restarted));
       }
+    }
+
+    boolean revives() {
+      return trait == Trait.REVIVES_A_LEASE_AND_RENEWS_IT
+          || trait == Trait.REVIVES_A_LEASE_THAT_NOBODY_RENEWS;
     }
 
     void pass(long nanos) {
@@ -443,6 +470,7 @@ class FaultHoldsTest {
       private final Lease lease;
       private final long atNanos;
       private final long claimedNanos;
+      private boolean retained;
 
       Granted(String lock, String key, Lease lease, long atNanos, long claimedNanos) {
         this.lock = lock;
@@ -467,6 +495,9 @@ class FaultHoldsTest {
         if (trait == Trait.REPORTS_LOSS_AND_ENDS_ON_ABANDON && atNanos <= faultNanos) {
           return 0;
         }
+        if (revives() && atNanos <= faultNanos) {
+          return retained && !faulty ? SECOND / 2 : 0;
+        }
         return leases ? Math.max(0, atNanos + claimedNanos - now) : Long.MAX_VALUE;
       }
 
@@ -475,6 +506,11 @@ class FaultHoldsTest {
         return held.remove(key, lease)
             ? completedFuture(null)
             : failedFuture(new OutcomeException(false, "lease-lost", "not the holder"));
+      }
+
+      @Override
+      public void retain() {
+        retained = true;
       }
 
       @Override
