@@ -1,5 +1,6 @@
 package io.holdfast.checker;
 
+import io.holdfast.checker.StateContents.Snapshot;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.model.Model;
@@ -80,10 +81,14 @@ final class ContractSearch<S> implements Model<S> {
     return Optional.ofNullable(witness);
   }
 
-  static String modified(String step, String before, String after) {
+  static String modified(String step, Snapshot before, Snapshot after) {
     return ("The model's states must be immutable, but %s changed the state %s to %s; copy the state"
             + " before changing it.")
-        .formatted(step, PlainValues.excerpt(before, after), PlainValues.excerpt(after, before));
+        .formatted(step, excerpt(before, after), excerpt(after, before));
+  }
+
+  private static String excerpt(Snapshot state, Snapshot other) {
+    return PlainValues.excerpt(state.shown(), other.shown());
   }
 
   private boolean search() {
@@ -96,7 +101,7 @@ final class ContractSearch<S> implements Model<S> {
           break;
         }
       }
-    } catch (RuntimeException | AssertionError thrown) {
+    } catch (Exception | AssertionError thrown) {
       // The deadline has passed or the model has thrown. The steps so far are still of use.
     }
     return witness != null;
@@ -105,28 +110,29 @@ final class ContractSearch<S> implements Model<S> {
   @Override
   public Step<S> step(S state, Operation operation) {
     Node<S> from = node(state);
-    String before = StateContents.declared(state);
+    Snapshot before = StateContents.snapshot(state);
     Step<S> step = model.step(state, operation);
-    String after = StateContents.declared(state);
+    Snapshot after = StateContents.snapshot(state);
     List<S> reached = reached(step);
-    if (!before.equals(after)) {
+    if (before.hasChangedTo(after)) {
       note(modified(quoted(operation), before, after));
     } else if (reached.isEmpty() != reached(model.step(state, operation)).isEmpty()) {
       note(
           ("The model's step must be a pure function, but in the state %s it both allowed and"
                   + " refused %s; keep all that it changes in the state.")
-              .formatted(PlainValues.excerpt(before, before), quoted(operation)));
-    } else if (step instanceof Step.To<S> to
-        && model.isReadOnly(operation)
-        && !Objects.equals(state, to.state())
-        && !before.equals(StateContents.declared(to.state()))) {
-      String next = StateContents.declared(to.state());
-      note(
-          "The model declares %s as a read, but it led from the state %s to %s."
-              .formatted(
-                  quoted(operation),
-                  PlainValues.excerpt(before, next),
-                  PlainValues.excerpt(next, before)));
+              .formatted(excerpt(before, before), quoted(operation)));
+    } else if (model.isReadOnly(operation)) {
+      reached.stream()
+          .filter(next -> !Objects.equals(state, next))
+          .map(StateContents::snapshot)
+          .filter(before::differsFrom)
+          .findFirst()
+          .ifPresent(
+              next ->
+                  note(
+                      "The model declares %s as a read, but it led from the state %s to %s."
+                          .formatted(
+                              quoted(operation), excerpt(before, next), excerpt(next, before))));
     }
     List<Node<S>> targets = new ArrayList<>();
     for (S next : reached) {
@@ -177,14 +183,14 @@ final class ContractSearch<S> implements Model<S> {
 
   private void follow(Pair<S> pair, Edge<S> edge) {
     List<S> reached;
-    String before = StateContents.declared(pair.other());
+    Snapshot before = StateContents.snapshot(pair.other());
     try {
       reached = reached(model.step(pair.other(), edge.operation()));
-    } catch (RuntimeException | AssertionError thrown) {
+    } catch (Exception | AssertionError thrown) {
       return; // No order of the history need have the operation here.
     }
-    String after = StateContents.declared(pair.other());
-    if (!before.equals(after)) {
+    Snapshot after = StateContents.snapshot(pair.other());
+    if (before.hasChangedTo(after)) {
       note(modified(quoted(edge.operation()), before, after));
     } else if (reached.isEmpty() != edge.targets().isEmpty()) {
       note(unlike(pair, edge));

@@ -3,6 +3,7 @@ package io.holdfast.checker;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -128,7 +129,7 @@ final class Exposure {
                     "%,d of the calls of %s threw %s, and may or may not have taken effect; if that is"
                         + " expected, name it with onException, or catch it inside the call and return"
                         + " a result",
-                    ids.size(), history.recordedFunction(ids.get(0)), history.error(ids.get(0))))
+                    ids.size(), history.recordedFunction(ids.get(0)), error(ids.get(0))))
         .toList();
   }
 
@@ -140,10 +141,15 @@ final class Exposure {
     for (Operation it : history.operations()) {
       String function = history.recordedFunction(it.id());
       if (it.error() != null && settled.add(function)) {
-        warnings.add("no call of " + function + " succeeded; the first threw " + it.error());
+        warnings.add("no call of " + function + " succeeded; the first threw " + error(it.id()));
       }
     }
     return warnings;
+  }
+
+  private String error(int id) {
+    String text = String.valueOf(history.error(id));
+    return PlainValues.excerpt(text, text);
   }
 
   @SuppressWarnings("AnnotateFormatMethod")

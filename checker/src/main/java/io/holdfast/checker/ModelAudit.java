@@ -1,5 +1,6 @@
 package io.holdfast.checker;
 
+import io.holdfast.checker.StateContents.Snapshot;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
@@ -26,7 +27,7 @@ final class ModelAudit<S> {
   private final boolean isActive;
 
   /** Noted before the search, which may change a state that every call of initial returns. */
-  private final Optional<String> initial;
+  private final Optional<Snapshot> initial;
 
   private @Nullable Deadline deadline;
 
@@ -35,7 +36,7 @@ final class ModelAudit<S> {
     isActive = isWanted && !Models.isBuiltIn(model);
     this.model = model;
     this.history = history;
-    initial = examine(() -> Optional.of(StateContents.declared(model.initial())));
+    initial = examine(() -> Optional.of(StateContents.snapshot(model.initial())));
   }
 
   /** A sentence that shows how the model breaks its contract; empty without such a witness. */
@@ -48,9 +49,9 @@ final class ModelAudit<S> {
   @SuppressWarnings("ReferenceEquality")
   private Optional<String> changeOfInitial() {
     S state = model.initial();
-    String now = StateContents.declared(state);
+    Snapshot now = StateContents.snapshot(state);
     return initial
-        .filter(before -> !before.equals(now) && model.initial() == state)
+        .filter(before -> before.hasChangedTo(now) && model.initial() == state)
         .map(before -> ContractSearch.modified("a step", before, now));
   }
 
@@ -91,10 +92,10 @@ final class ModelAudit<S> {
   }
 
   /** What the model's code throws here must not replace the verdict. */
-  private Optional<String> examine(Supplier<Optional<String>> examination) {
+  private <T> Optional<T> examine(Supplier<Optional<T>> examination) {
     try {
       return isActive ? examination.get() : Optional.empty();
-    } catch (RuntimeException | AssertionError | StackOverflowError | OutOfMemoryError e) {
+    } catch (Exception | Error e) {
       return Optional.empty();
     }
   }

@@ -3,6 +3,7 @@ package io.holdfast.checker;
 import io.holdfast.checker.history.ArrayView;
 import io.holdfast.checker.history.PlainValues;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,9 +28,15 @@ final class StateContents {
       };
 
   /**
+   * @param comparesItself whether its author has written {@code equals} and {@code hashCode}
    * @param fields empty if one of them cannot be read, as in the classes of the JDK
    */
-  private record Shape(boolean hasEquals, boolean hasHash, boolean hasText, List<Field> fields) {
+  private record Shape(
+      boolean hasEquals,
+      boolean hasHash,
+      boolean hasText,
+      boolean comparesItself,
+      List<Field> fields) {
     static Shape of(Class<?> type) {
       List<Field> fields = new ArrayList<>();
       for (Class<?> own = type; own != null; own = own.getSuperclass()) {
@@ -37,48 +44,95 @@ final class StateContents {
             .filter(it -> !Modifier.isStatic(it.getModifiers()) && !it.isSynthetic())
             .forEach(fields::add);
       }
+      Method equals = method(type, "equals", Object.class);
+      boolean hasEquals = overrides(equals);
+      boolean hasHash = overrides(method(type, "hashCode"));
+      boolean isGenerated = type.isRecord() && Modifier.isFinal(equals.getModifiers());
       return new Shape(
-          overrides(type, "equals", Object.class),
-          overrides(type, "hashCode"),
-          overrides(type, "toString"),
-          fields.stream().allMatch(Field::trySetAccessible) ? List.copyOf(fields) : List.of());
+          hasEquals,
+          hasHash,
+          overrides(method(type, "toString")),
+          hasEquals && hasHash && !isGenerated,
+          fields.stream().allMatch(Shape::isReadable) ? List.copyOf(fields) : List.of());
     }
 
-    private static boolean overrides(Class<?> type, String method, Class<?>... parameters) {
+    /** A build may have opened the JDK, where the field of an Integer is an Integer again. */
+    private static boolean isReadable(Field field) {
+      return !field.getDeclaringClass().getName().startsWith("java.") && field.trySetAccessible();
+    }
+
+    private static boolean overrides(Method method) {
+      return method.getDeclaringClass() != Object.class;
+    }
+
+    private static Method method(Class<?> type, String name, Class<?>... parameters) {
       try {
-        return type.getMethod(method, parameters).getDeclaringClass() != Object.class;
+        return type.getMethod(name, parameters);
       } catch (NoSuchMethodException e) {
-        throw new AssertionError("every class has " + method, e);
+        throw new AssertionError("every class has " + name, e);
       }
     }
   }
 
-  private final StringBuilder text = new StringBuilder();
-  private final boolean readsAllFields;
-  private boolean isCut;
-  private @Nullable Class<?> incomparable;
+  /** How much of a user's class is read. */
+  private enum Reading {
+    /** As {@link #DECLARED}, but only the hash code of a class that compares itself. */
+    COMPARED,
+    /** Trusts a class's own {@code equals} or {@code toString}. */
+    DECLARED,
+    /** Also the fields that those leave out. */
+    ALL
+  }
 
-  private StateContents(@Nullable Object state, boolean readsAllFields) {
-    this.readsAllFields = readsAllFields;
-    add(state, 0);
-    if (isCut) {
-      text.append(" #").append(Objects.hashCode(state));
+  /**
+   * A state at one time. A difference counts only if it can be shown and {@code equals} does not
+   * leave it out, so a cached value is none.
+   *
+   * @param hash of the state if the text is cut off, and otherwise 0
+   */
+  record Snapshot(String text, String compared, int hash) {
+    /** Without the hash code, which can differ between copies. */
+    boolean differsFrom(Snapshot other) {
+      return !text.equals(other.text) && !compared.equals(other.compared);
+    }
+
+    /** For two snapshots of one object. */
+    boolean hasChangedTo(Snapshot later) {
+      return differsFrom(later) || hash != later.hash;
+    }
+
+    String shown() {
+      return hash == 0 ? text : text + " #" + hash;
     }
   }
 
-  /** Trusts a class's own {@code equals} or {@code toString}, so a cached value is no change. */
-  static String declared(@Nullable Object state) {
-    return new StateContents(state, false).text.toString();
+  private final StringBuilder text = new StringBuilder();
+  private final Reading reading;
+  private boolean isCut;
+  private @Nullable Class<?> incomparable;
+
+  private StateContents(@Nullable Object state, Reading reading) {
+    this.reading = reading;
+    add(state, 0);
+  }
+
+  static Snapshot snapshot(@Nullable Object state) {
+    StateContents declared = new StateContents(state, Reading.DECLARED);
+    return new Snapshot(
+        declared.text.toString(),
+        new StateContents(state, Reading.COMPARED).text.toString(),
+        declared.isCut ? Objects.hashCode(state) : 0);
   }
 
   /** Also has the fields that {@code equals} and {@code toString} leave out. */
   static String all(@Nullable Object state) {
-    return new StateContents(state, true).text.toString();
+    StateContents all = new StateContents(state, Reading.ALL);
+    return all.text + (all.isCut ? " #" + Objects.hashCode(state) : "");
   }
 
   /** A class in the state whose copies are never equal or have different hash codes. */
   static Optional<Class<?>> incomparable(@Nullable Object state) {
-    return Optional.ofNullable(new StateContents(state, false).incomparable);
+    return Optional.ofNullable(new StateContents(state, Reading.COMPARED).incomparable);
   }
 
   private void add(@Nullable Object value, int depth) {
@@ -96,7 +150,9 @@ final class StateContents {
     }
     Collection<?> elements = value instanceof Collection<?> all ? all : ArrayView.of(value);
     boolean isOpen =
-        readsAllFields || value instanceof Record || !(shape.hasEquals() || shape.hasText());
+        reading == Reading.ALL
+            || value instanceof Record
+            || !(shape.hasEquals() || shape.hasText());
     if (elements != null) {
       addAll(elements, depth);
     } else if (value instanceof Map<?, ?> map) {
@@ -107,6 +163,8 @@ final class StateContents {
       add(entry.getValue(), depth + 1);
     } else if (value instanceof Optional<?> optional) {
       addAll(optional.stream().toList(), depth);
+    } else if (reading == Reading.COMPARED && shape.comparesItself() && !shape.fields().isEmpty()) {
+      text.append('#').append(value.hashCode());
     } else if (isOpen && !shape.fields().isEmpty()) {
       addFields(value, shape, depth);
     } else {

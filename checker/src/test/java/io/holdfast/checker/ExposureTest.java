@@ -47,6 +47,14 @@ class ExposureTest extends RecorderFixture {
   }
 
   @Test
+  void aWarningShortensALongException() {
+    twice(recorder, "size", () -> 0);
+    throwing(1, new IOException("x".repeat(100_000)));
+
+    assertThat(pass().err()).contains("no call of get succeeded").hasSizeLessThan(1_000);
+  }
+
+  @Test
   void aStrictTestFailsAtAnExceptionThatItHasNotNamed() {
     twice(recorder.strict(), "get", () -> 0);
     throwing(1, new NullPointerException());

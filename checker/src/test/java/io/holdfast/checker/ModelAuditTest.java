@@ -11,17 +11,24 @@ import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.verdict.Evidence;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failure blames the model, the recording or the object, whichever is at fault. */
 class ModelAuditTest extends RecorderFixture {
@@ -205,6 +212,93 @@ class ModelAuditTest extends RecorderFixture {
         .hasMessageStartingWith(REFUTED);
   }
 
+  private record Memo(int[] value, Map<Integer, Integer> products) {
+    int times(int factor) {
+      return products.computeIfAbsent(factor, it -> it * value[0]);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Memo that && Arrays.equals(value, that.value);
+    }
+
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(value);
+    }
+  }
+
+  private static Memo memo(int value) {
+    return new Memo(new int[] {value}, new HashMap<>());
+  }
+
+  @Test
+  void aCacheThatEqualsLeavesOutIsNoChangeAlthoughItIsPrinted() {
+    twice(recorder, "get", () -> 3);
+
+    assertThat(failure(Model.of(memo(1), (it, op) -> Step.expect(op, it.times(2), it))))
+        .hasMessageStartingWith(REFUTED);
+    assertThat(failure(Model.of(memo(3), (it, op) -> Step.expect(op, it.value()[0]++, it))))
+        .hasMessageContaining("changed the state Memo[value=[3]");
+  }
+
+  @Test
+  void aRecordThatComparesItsArrayDoesNotLackEquals() {
+    assertThat(undecided(Model.of(memo(0), (it, op) -> stepOf(op, memo(it.times(31) + op.id())))))
+        .doesNotContain("lacks equals");
+  }
+
+  private static final class Unprintable {
+    @Override
+    public String toString() {
+      throw new NoClassDefFoundError("an optional dependency");
+    }
+  }
+
+  @Test
+  void aStateThatCannotBeExaminedStillPasses() {
+    twice(recorder, "get", () -> 0);
+
+    assertThat(failure(Model.of(new Unprintable(), (it, op) -> Step.to(it)))).isNull();
+  }
+
+  /** Prints the contents of a state. */
+  static final class Contents {
+    private Contents() {}
+
+    public static void main(String[] arguments) {
+      System.out.print(StateContents.all(List.of("a", 1)));
+    }
+  }
+
+  @Test
+  void packagesThatTheBuildHasOpenedDoNotHideContents() throws IOException {
+    Process child =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--add-opens=java.base/java.lang=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Contents.class.getName())
+            .start();
+
+    assertThat(child.getInputStream()).hasContent("[\"a\", 1]");
+  }
+
+  @Test
+  void aReadThatLeadsToOneOfSeveralStatesIsShown() {
+    twice(recorder, "get", () -> 0);
+    recorder.call("get", () -> 9);
+    Model<Integer> model =
+        Model.of(
+            0,
+            Set.of("get"),
+            (n, op) ->
+                op.output().equals(n) ? Step.toAny(List.of(n, n + 1)) : Step.refused(() -> "no"));
+
+    assertThat(failure(model)).hasMessageContaining("as a read, but it led from the state 0 to 1");
+  }
+
   @Test
   void aReadThatChangesTheStateIsShown() {
     recorder.run("bump", () -> {});
@@ -228,15 +322,18 @@ class ModelAuditTest extends RecorderFixture {
         .hasMessageContaining("'bump' as a read, but it led from the state 0 to 1");
   }
 
-  @Test
-  void aReadThatCopiesAStateWithoutEqualsIsNoFault() {
-    twice(recorder, "get", () -> 1);
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10_000})
+  void aReadThatCopiesAStateWithoutEqualsIsNoFault(int length) {
+    twice(recorder, "get", () -> 0);
     recorder.call("get", () -> 2);
 
     assertThat(
             failure(
                 Model.of(
-                    new int[] {1}, Set.of("get"), (it, op) -> Step.expect(op, it[0], it.clone()))))
+                    new int[length],
+                    Set.of("get"),
+                    (it, op) -> Step.expect(op, it[0], it.clone()))))
         .hasMessageStartingWith(REFUTED);
   }
 
@@ -272,6 +369,44 @@ class ModelAuditTest extends RecorderFixture {
         .isInstanceOf(AssertionError.class)
         .hasMessageStartingWith(REFUTED)
         .hasMessageContainingAll("take returned 3", "it must return 2");
+  }
+
+  @Test
+  void aCheckedExceptionOrOneInAReasonKeepsTheVerdictToo() {
+    twice(recorder, "put", () -> 1);
+    recorder.call("take", () -> 1);
+    recorder.call("put", () -> 2);
+    recorder.call("take", () -> 3);
+    List<BiFunction<List<Object>, Operation, Step<List<Object>>>> takes =
+        List.of(
+            (list, op) -> Step.expect(op, list.get(0), List.of()),
+            (list, op) ->
+                list.contains(op.output())
+                    ? Step.to(List.of())
+                    : Step.refused(() -> "the head is " + list.get(0)),
+            (list, op) ->
+                list.isEmpty()
+                    ? unchecked(new IOException("empty"))
+                    : Step.expect(op, list.get(0), List.of()));
+
+    assertThat(takes)
+        .allSatisfy(
+            take ->
+                assertThat(
+                        failure(
+                            Model.<List<Object>>of(
+                                List.of(),
+                                (list, op) ->
+                                    op.function().equals("put")
+                                        ? Step.to(List.of(op.output()))
+                                        : take.apply(list, op))))
+                    .hasMessageStartingWith(REFUTED));
+  }
+
+  /** Throws as a model in Kotlin or Scala may. */
+  @SuppressWarnings("unchecked")
+  private static <S, E extends Exception> Step<S> unchecked(Exception thrown) throws E {
+    throw (E) thrown;
   }
 
   @Test

@@ -159,14 +159,25 @@ public final class Replay<S> {
    * model need not expect.
    */
   private Step<S> step(S from, Operation operation) {
-    try {
+    if (isJudging || Models.isBuiltIn(model)) {
       return model.step(from, operation);
-    } catch (RuntimeException | AssertionError thrown) {
-      if (isJudging || Models.isBuiltIn(model)) {
-        throw thrown;
-      }
+    }
+    try {
+      Step<S> step = model.step(from, operation);
+      return step instanceof Step.Refused<S> refused
+          ? Step.refused(refused.violation(), () -> reasonOf(refused))
+          : step;
+    } catch (Exception | AssertionError thrown) {
       Deadline.poll();
       return Step.refused(() -> "the model throws " + thrown);
+    }
+  }
+
+  private static String reasonOf(Step.Refused<?> refused) {
+    try {
+      return refused.reason();
+    } catch (Exception | AssertionError thrown) {
+      return "the model refuses it, and its reason throws " + thrown;
     }
   }
 

@@ -256,7 +256,7 @@ final class Minimizer<S> {
         Deadline.poll();
         progress = search.run(STEPS_PER_RUN);
       }
-    } catch (RuntimeException | AssertionError thrown) {
+    } catch (Exception | AssertionError thrown) {
       // With operations left out, a user's model meets states that the history never reaches.
       if (thrown instanceof MemoryBudget.Exhausted || Models.isBuiltIn(operations.model)) {
         throw thrown;

@@ -92,7 +92,7 @@ final class Transitions<S> {
     try {
       Step<S> step = model.step(state, operation);
       return step instanceof Step.To || step instanceof Step.ToAny ? step : (Object) REFUSED;
-    } catch (RuntimeException | AssertionError e) {
+    } catch (Exception | AssertionError e) {
       // No order may have the operation here. If one does, the search meets the exception itself.
       return new Object();
     }
