@@ -9,6 +9,7 @@ import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.Violation;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +69,7 @@ class CausesTest {
 
   /** Comparing every name with every other would outlast the test's timeout. */
   @Test
+  @Tag("slow")
   void eachOfVeryManyFaultsEndsAtItsOwnMark() {
     int faults = 100_000;
     for (int at = 0; at < 2 * faults; at++) {

@@ -27,6 +27,25 @@ class RecordedValuesTest extends RecorderFixture {
         .isEqualTo("{k=[Optional[[[1, 2]]]]}");
   }
 
+  private record Put(String key, byte[] value) {}
+
+  private record Secret(byte[] value) {
+    @Override
+    public String toString() {
+      return "hidden";
+    }
+  }
+
+  @Test
+  void aRecordShowsItsArraysUnlessItHasItsOwnText() {
+    byte[] value = {1};
+
+    assertThat(
+            PlainValues.shown(
+                List.of(new Put("k", value), Map.entry("k", value), new Secret(value))))
+        .isEqualTo("[Put[key=\"k\", value=[1]], k=[1], hidden]");
+  }
+
   @Test
   void aValueThatContainsItselfIsShortened() {
     List<Object> cycle = new ArrayList<>();

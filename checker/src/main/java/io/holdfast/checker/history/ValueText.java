@@ -1,6 +1,11 @@
 package io.holdfast.checker.history;
 
+import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -30,8 +35,39 @@ final class ValueText {
       addAll("{", map.entrySet(), this::addEntry, "}");
     } else if (value instanceof Optional<?> optional && optional.isPresent()) {
       addAll("Optional[", optional.stream().toList(), this::add, "]");
+    } else if (value instanceof Map.Entry<?, ?> entry) {
+      addEntry(entry);
+    } else if (value instanceof Record own) {
+      addRecord(own);
     } else {
       addText(String.valueOf(value), value instanceof String ? "\"" : "");
+    }
+  }
+
+  private void addRecord(Record value) {
+    Map<String, @Nullable Object> components = components(value);
+    if (components == null) {
+      addText(value.toString(), "");
+    } else {
+      addAll(value.getClass().getSimpleName() + "[", components.entrySet(), this::addEntry, "]");
+    }
+  }
+
+  /** Null if the record has a text of its own, or cannot be read. A generated one is final. */
+  private static @Nullable Map<String, @Nullable Object> components(Record value) {
+    try {
+      if (!Modifier.isFinal(value.getClass().getMethod("toString").getModifiers())) {
+        return null;
+      }
+      Map<String, @Nullable Object> components = new LinkedHashMap<>();
+      for (RecordComponent component : value.getClass().getRecordComponents()) {
+        Field field = value.getClass().getDeclaredField(component.getName());
+        field.setAccessible(true);
+        components.put(component.getName(), field.get(value));
+      }
+      return components;
+    } catch (ReflectiveOperationException | InaccessibleObjectException unreadable) {
+      return null;
     }
   }
 

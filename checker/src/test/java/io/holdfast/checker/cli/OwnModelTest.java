@@ -119,8 +119,7 @@ class OwnModelTest {
     "checked, java.lang.Exception: undeclared, Faulty.step(",
     "wrapped, 'java.lang.RuntimeException: outer, caused by java.lang.Error: inner', Faulty.step(",
     "review, java.io.IOException: too early, Faulty.isRelevant(",
-    "state, java.lang.UnsupportedOperationException: no hash, State.hashCode(",
-    "reason, java.lang.ArithmeticException, Faulty.lambda"
+    "state, java.lang.UnsupportedOperationException: no hash, State.hashCode("
   })
   void anExceptionOfTheModelNamesTheModelTheCauseAndThePlace(
       String function, String cause, String place) {
@@ -129,6 +128,12 @@ class OwnModelTest {
     assertThat(output.toString(UTF_8))
         .contains("model Faulty failed, no verdict: " + cause, "(in " + place)
         .doesNotContain("internal error");
+  }
+
+  @Test
+  void anExceptionOfAReasonIsNamedAndKeepsTheVerdict() {
+    assertThat(check("Faulty", "-", "op,call,return\nreason,0,2\nreason,1,3\n")).isEqualTo(1);
+    assertThat(output.toString(UTF_8)).contains("its reason throws java.lang.ArithmeticException");
   }
 
   @Test
