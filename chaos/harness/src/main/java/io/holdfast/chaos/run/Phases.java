@@ -41,12 +41,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The phases of a run on a cluster that has started. For one thread. */
 final class Phases {
   private static final long WARM_UP_MILLIS_MAX = 60_000;
+  private static final long WARM_UP_NOTICE_MILLIS = 10_000;
   private static final long RECOVERY_MILLIS_MIN = 120_000;
   private static final long SETTLE_MILLIS = 3_000;
 
@@ -136,11 +138,32 @@ final class Phases {
 
   private void warmUp() throws InterruptedException {
     recorder.mark("harness", "phase", "warm-up");
+    BooleanSupplier isOver =
+        () -> recorder.lastTrafficMillis() >= 0 || clock.nowMillis() >= WARM_UP_MILLIS_MAX;
     clock.waitFor(
-        () -> recorder.lastTrafficMillis() >= 0 || clock.nowMillis() >= WARM_UP_MILLIS_MAX);
+        () ->
+            isOver.getAsBoolean()
+                || (clock.nowMillis() >= WARM_UP_NOTICE_MILLIS && !recorder.failures().isEmpty()));
+    if (recorder.lastTrafficMillis() < 0) {
+      clock.say(withoutGrant(recorder.failures()));
+    }
+    clock.waitFor(isOver);
     String what = recorder.lastTrafficMillis() < 0 ? "no grant yet" : "first grant";
     clock.say(what + "; the time limit starts");
     recorder.mark("harness", "phase", "faults");
+  }
+
+  /** Usually the driver is at fault, and the run would take minutes to say so. */
+  static String withoutGrant(List<Recorder.Failed> failures) {
+    return failures.stream()
+        .filter(it -> !it.message().isEmpty())
+        .findFirst()
+        .map(
+            it ->
+                "no lock was granted so far; calls ended with " + it.error() + ": " + it.message())
+        .orElse(
+            "no lock was granted so far, and no call gave a reason; check what the driver returns"
+                + " for a free lock");
   }
 
   /** Follows the warm-up, because some peers talk to each other only when they have clients. */

@@ -224,7 +224,10 @@ final class StalledCall {
               ? "before the first request"
               : "after " + Captions.count(roundTrips, "round trip");
       LockMark.STALLED.record(
-          context.recorder(), lock, "%s stalled %s of %s".formatted(who, when, kind.call));
+          context.recorder(),
+          lock,
+          "%s stalled %s of %s, because the harness held its request back"
+              .formatted(who, when, kind.call));
       roundTrips = roundTrips < kind.roundTripsMax ? roundTrips + 1 : kind.roundTripsMin;
       unplayedWhy = "no other client got the lock during a stall";
       long nanosMax =
