@@ -70,7 +70,9 @@ final class Reactions {
 
   /** For how long it was in place without a break. */
   long lengthMillis(Fault fault) {
-    return injections(fault).stream().mapToLong(Span::millis).max().orElse(0);
+    return Optional.ofNullable(fault.exposure())
+        .map(RunRecord.Exposure::inPlaceMillis)
+        .orElseGet(() -> injections(fault).stream().mapToLong(Span::millis).max().orElse(0));
   }
 
   private static boolean isSilent(Fault fault) {

@@ -688,11 +688,22 @@ public record RunRecord(
    *     none
    * @param shortLeaseWhy why that hold had no long TTL, or null
    * @param harmlessWhy why the fault cannot have touched the service, or null
+   * @param inPlaceMillis for how long it was certainly in place, without the time that injecting
+   *     and healing it took; of a series, the longest. Null in records of earlier versions
    */
   public record Exposure(
-      @Nullable String hold, @Nullable String shortLeaseWhy, @Nullable String harmlessWhy) {
+      @Nullable String hold,
+      @Nullable String shortLeaseWhy,
+      @Nullable String harmlessWhy,
+      @Nullable Long inPlaceMillis) {
     /** Of a fault without a hold. */
     public static final Exposure NONE = new Exposure(null, null, null);
+
+    /** Without the time in place. */
+    public Exposure(
+        @Nullable String hold, @Nullable String shortLeaseWhy, @Nullable String harmlessWhy) {
+      this(hold, shortLeaseWhy, harmlessWhy, null);
+    }
   }
 
   /**

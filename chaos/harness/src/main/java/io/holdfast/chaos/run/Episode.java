@@ -50,6 +50,10 @@ abstract class Episode {
   final Nemesis nemesis;
   long startMillis = -1;
   private long stopMillis;
+
+  /** From the end of the injection to the start of the healing, which can both be slow. */
+  long inPlaceMillis;
+
   boolean hasLostPeer;
   @Nullable String error;
 
@@ -88,7 +92,9 @@ abstract class Episode {
     try {
       beforeInjection();
       injection = nemesis.inject(cluster, reservation);
+      long injectedMillis = nowMillis();
       whileInPlace(injection, reservation.targets());
+      inPlaceMillis = nowMillis() - injectedMillis;
     } catch (NemesisException | IOException e) {
       error = unlessServerEnded(String.valueOf(e.getMessage()), reservation);
     } catch (RunClock.Stopped stopped) {

@@ -214,8 +214,9 @@ final class SceneDirector {
     String seen = "another peer granted a lock during " + granted + " of them";
     stage.say(planned.nemesis() + " ended; " + what + "; " + seen);
     String verified = made.getLast().error == null ? seen : null;
-    Exposure hit =
-        new Exposure(null, null, granted == 0 ? "no other peer granted a lock during it" : null);
+    String harmlessWhy = granted == 0 ? "no other peer granted a lock during it" : null;
+    long longestMillis = made.stream().mapToLong(it -> it.inPlaceMillis).max().orElseThrow();
+    Exposure hit = new Exposure(null, null, harmlessWhy, longestMillis);
     long from = made.getFirst().startMillis;
     stage.made().add(made.getLast().fault(planned, from, what, verified, hit, ShapeCounts.SCENES));
   }

@@ -157,7 +157,8 @@ final class TrafficEpisode extends Episode {
         new Exposure(
             span.map(Holds.Span::hold).orElse(null),
             span.map(Holds.Span::shortLeaseWhy).orElse(null),
-            harmlessWhy);
+            harmlessWhy,
+            inPlaceMillis);
     String shape =
         nemesis.takesShapes() ? Aims.shapeOf(planned, aim, first != null) : Shape.SPACED.title();
     stage.made().add(fault(planned, startMillis, description, verified, exposure, shape));

@@ -56,6 +56,15 @@ class ReactionsTest extends WrittenRun {
   }
 
   @Test
+  void aSlowInjectionDoesNotLengthenTheFault() throws IOException {
+    var pause = exposed("pause", 12, 21, new RunRecord.Exposure("2", null, null, 2_600L));
+    detection = new Detection(false, 3_900L);
+    assertThat(heldUnder(judged(pause))).isEmpty();
+    detection = new Detection(false, 2_000L);
+    assertThat(heldUnder(judged(pause))).containsExactly("pause 2600");
+  }
+
+  @Test
   void observedFailoverStandsInForTheTime() throws IOException {
     leaders = List.of(new LeaderChange(0, 1, 1), new LeaderChange(20_000, 2, 2));
     assertThat(heldUnder(run())).containsExactly("pause 9000");

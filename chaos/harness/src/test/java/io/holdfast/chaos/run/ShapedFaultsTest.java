@@ -248,6 +248,16 @@ class ShapedFaultsTest {
     assertThat(made.exposure().harmlessWhy()).contains("a server had ended by itself");
   }
 
+  @Test
+  void timeInPlaceLeavesOutASlowInjection() throws Exception {
+    cluster.pauseTakes = Duration.ofSeconds(70);
+
+    RunRecord.Fault made = run(fault("pause", 0, Shape.BRIEF, false)).get(0);
+
+    assertThat(made.stopMillis() - made.startMillis()).isGreaterThanOrEqualTo(70_000);
+    assertThat(made.exposure().inPlaceMillis()).isLessThan(70_000);
+  }
+
   private final class Peers extends FakeCluster implements Links {
     private final Map<Integer, Integer> probesLeft = new ConcurrentHashMap<>();
     private volatile int leader = 2;
@@ -255,6 +265,7 @@ class ShapedFaultsTest {
     private volatile long lost = 1;
     private volatile boolean refuses;
     private volatile boolean isCut;
+    private volatile Duration pauseTakes = Duration.ZERO;
     private final AtomicBoolean refusesHeal = new AtomicBoolean();
 
     /** Each kill waits until so many have begun. */
@@ -278,6 +289,7 @@ class ShapedFaultsTest {
         throw new IOException("no process");
       }
       events.add("pause " + peer);
+      skippedNanos.addAndGet(pauseTakes.toNanos());
       super.pause(peer);
     }
 
