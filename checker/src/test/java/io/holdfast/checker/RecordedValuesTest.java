@@ -7,6 +7,7 @@ import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Step;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,9 @@ class RecordedValuesTest extends RecorderFixture {
     cycle.add(cycle);
 
     assertThat(PlainValues.shown(cycle)).hasSizeLessThan(500);
+    Map.Entry<String, Object> entry = new AbstractMap.SimpleEntry<>("k", null);
+    entry.setValue(entry);
+    assertThat(PlainValues.shown(entry)).endsWith("k=...");
   }
 
   @Test

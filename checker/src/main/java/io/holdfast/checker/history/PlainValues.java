@@ -25,6 +25,9 @@ public final class PlainValues {
   private static final int DEPTH_MAX = 250;
   private static final int SHOWN_MAX = 200;
 
+  /** Ends the text of a value that contains itself. */
+  private static final int SORTED_MAX = 1 << 24;
+
   /** A value that is nested deeper than {@link #DEPTH_MAX}, or contains itself. */
   private static final class TooDeep extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -109,7 +112,7 @@ public final class PlainValues {
       // Equal sets must become equal lists. Equal elements have equal hash codes.
       list.sort(
           Comparator.<@Nullable Object>comparingInt(it -> it == null ? 0 : it.hashCode())
-              .thenComparing(it -> ValueText.of(it, Integer.MAX_VALUE)));
+              .thenComparing(it -> ValueText.of(it, SORTED_MAX)));
     }
     return list;
   }

@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes a value for people: arrays by content, texts in quotes, and no more than a limit. */
 final class ValueText {
+  private static final int DEPTH_MAX = 250;
+
   private final StringBuilder text = new StringBuilder();
   private final int charsMax;
+  private int depth;
 
   private ValueText(int charsMax) {
     this.charsMax = charsMax;
@@ -28,6 +31,15 @@ final class ValueText {
   }
 
   private void add(@Nullable Object value) {
+    if (++depth > DEPTH_MAX) {
+      text.append("...");
+    } else {
+      addContent(value);
+    }
+    depth--;
+  }
+
+  private void addContent(@Nullable Object value) {
     Collection<?> elements = value instanceof Collection<?> all ? all : ArrayView.of(value);
     if (elements != null) {
       addAll("[", elements, this::add, "]");
@@ -35,7 +47,8 @@ final class ValueText {
       addAll("{", map.entrySet(), this::addEntry, "}");
     } else if (value instanceof Optional<?> optional && optional.isPresent()) {
       addAll("Optional[", optional.stream().toList(), this::add, "]");
-    } else if (value instanceof Map.Entry<?, ?> entry) {
+    } else if (value instanceof Map.Entry<?, ?> entry
+        && value.getClass().getClassLoader() == null) {
       addEntry(entry);
     } else if (value instanceof Record own) {
       addRecord(own);
@@ -53,7 +66,10 @@ final class ValueText {
     }
   }
 
-  /** Null if the record has a text of its own, or cannot be read. A generated one is final. */
+  /**
+   * Null if the record has a text of its own, or cannot be read. A final one is taken for
+   * generated.
+   */
   private static @Nullable Map<String, @Nullable Object> components(Record value) {
     try {
       if (!Modifier.isFinal(value.getClass().getMethod("toString").getModifiers())) {
