@@ -689,7 +689,8 @@ public record RunRecord(
    * @param shortLeaseWhy why that hold had no long TTL, or null
    * @param harmlessWhy why the fault cannot have touched the service, or null
    * @param inPlaceMillis for how long it was certainly in place, without the time that injecting
-   *     and healing it took; of a series, the longest. Null in records of earlier versions
+   *     and healing it took; of a series, the longest. Null for a fault without shapes, and in
+   *     records of earlier versions
    */
   public record Exposure(
       @Nullable String hold,

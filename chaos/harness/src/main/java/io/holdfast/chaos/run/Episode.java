@@ -93,8 +93,11 @@ abstract class Episode {
       beforeInjection();
       injection = nemesis.inject(cluster, reservation);
       long injectedMillis = nowMillis();
-      whileInPlace(injection, reservation.targets());
-      inPlaceMillis = nowMillis() - injectedMillis;
+      try {
+        whileInPlace(injection, reservation.targets());
+      } finally {
+        inPlaceMillis = nowMillis() - injectedMillis;
+      }
     } catch (NemesisException | IOException e) {
       error = unlessServerEnded(String.valueOf(e.getMessage()), reservation);
     } catch (RunClock.Stopped stopped) {

@@ -144,7 +144,7 @@ final class Phases {
         () ->
             isOver.getAsBoolean()
                 || (clock.nowMillis() >= WARM_UP_NOTICE_MILLIS && !recorder.failures().isEmpty()));
-    if (recorder.lastTrafficMillis() < 0) {
+    if (recorder.lastTrafficMillis() < 0 && recorder.usesLocks()) {
       clock.say(withoutGrant(recorder.failures()));
     }
     clock.waitFor(isOver);
@@ -162,8 +162,8 @@ final class Phases {
             it ->
                 "no lock was granted so far; calls ended with " + it.error() + ": " + it.message())
         .orElse(
-            "no lock was granted so far, and no call gave a reason; check what the driver returns"
-                + " for a free lock");
+            "no lock was granted so far, and no call gave a reason; if that lasts, check what the"
+                + " driver returns for a free lock");
   }
 
   /** Follows the warm-up, because some peers talk to each other only when they have clients. */

@@ -158,7 +158,8 @@ final class TrafficEpisode extends Episode {
             span.map(Holds.Span::hold).orElse(null),
             span.map(Holds.Span::shortLeaseWhy).orElse(null),
             harmlessWhy,
-            inPlaceMillis);
+            // Other faults, such as a rolling restart, can consist of their injection.
+            nemesis.takesShapes() ? inPlaceMillis : null);
     String shape =
         nemesis.takesShapes() ? Aims.shapeOf(planned, aim, first != null) : Shape.SPACED.title();
     stage.made().add(fault(planned, startMillis, description, verified, exposure, shape));
@@ -177,9 +178,10 @@ final class TrafficEpisode extends Episode {
 
   private String last(Nemesis.Injection injection)
       throws NemesisException, IOException, InterruptedException {
+    long fromMillis = planned.outlasts() ? nowMillis() : startMillis;
     sleepUntil(nowMillis() + Math.max(VERIFY_MILLIS_MIN, planned.lastsMillis() / 2));
     String verified = verify(injection);
-    sleepUntil(startMillis + planned.lastsMillis());
+    sleepUntil(fromMillis + planned.lastsMillis());
     return verified;
   }
 
