@@ -158,6 +158,24 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
         .toList();
   }
 
+  /**
+   * From when on the requests of this time show the lock as taken. A refusal shows that it has been
+   * all along. A wait for a grant shows only its own length, since the client may just be slow.
+   */
+  long takenSince(long fromMillis, long toMillis) {
+    long since = toMillis;
+    for (Request request : requests) {
+      Span time = request.time();
+      if (time.toMillis() >= toMillis) {
+        since = Math.min(since, time.fromMillis());
+      }
+      if (request.blocked() && fromMillis <= time.toMillis() && time.toMillis() < next.toMillis()) {
+        return 0;
+      }
+    }
+    return since;
+  }
+
   /** Joins requests that follow each other closely, since a single try takes no time. */
   private List<Span> askedIn(Span calm) {
     List<Span> asked = new ArrayList<>();
