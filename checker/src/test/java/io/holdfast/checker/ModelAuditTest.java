@@ -56,7 +56,8 @@ class ModelAuditTest extends RecorderFixture {
   /** A key in upper case is a hit. */
   private void put(String keys) {
     twice(recorder, "size", () -> 0);
-    for (char key : keys.toCharArray()) {
+    for (int at = 0; at < keys.length(); at++) {
+      char key = keys.charAt(at);
       recorder.call(
           "put", String.valueOf(Character.toLowerCase(key)), () -> Character.isUpperCase(key));
     }
