@@ -15,8 +15,8 @@ final class Rounds {
   /** About a time slice, so that the thread is on a processor when another one gets a processor. */
   private static final Duration WAIT_MAX = Duration.ofMillis(4);
 
-  /** No thread waits later than this after the start. */
-  private static final Duration WAITS_END = Duration.ofSeconds(10);
+  /** Counts from the start. A busy kernel can keep all threads on one processor for seconds. */
+  private static final Duration WAITS_END = Duration.ofSeconds(40);
 
   private final AtomicInteger begun = new AtomicInteger();
   private final long startNanos = System.nanoTime();
