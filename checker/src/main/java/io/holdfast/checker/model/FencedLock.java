@@ -482,6 +482,14 @@ public final class FencedLock extends BuiltIn<FencedLock.State>
 
   @Override
   public String describeState(State state) {
-    return wording.describe(state);
+    if (state.releases() == 0) {
+      return "the lock is free"
+          + (wording.showsTokens() && state.last() != 0 ? " after token " + state.last() : "");
+    }
+    String token = state.last() == state.most() ? " with token " : " with a token of at least ";
+    return "process "
+        + state.holder()
+        + " holds the lock"
+        + (wording.showsTokens() ? token + state.last() : "");
   }
 }

@@ -9,7 +9,7 @@ import io.holdfast.checker.history.Outcome;
 import java.util.function.IntPredicate;
 
 /**
- * How a {@link FencedLock} describes operations and states. It changes no verdict.
+ * How a {@code FencedLock} describes operations and states. It changes no verdict.
  *
  * @param showsTokens false if the recorder made the tokens up, to give the order of the grants
  * @param isClaim whether the operation with this id is a {@code keepAlive} that nobody sent, and
@@ -46,17 +46,5 @@ public record LockWording(boolean showsTokens, IntPredicate isClaim) {
           asked + (showsTokens ? " got token " + output : " got the lock");
       default -> asked;
     };
-  }
-
-  String describe(FencedLock.State state) {
-    if (state.releases() == 0) {
-      return "the lock is free"
-          + (showsTokens && state.last() != 0 ? " after token " + state.last() : "");
-    }
-    String token = state.last() == state.most() ? " with token " : " with a token of at least ";
-    return "process "
-        + state.holder()
-        + " holds the lock"
-        + (showsTokens ? token + state.last() : "");
   }
 }
