@@ -168,10 +168,8 @@ final class StuckLocks {
       if (total(late) > freed + CalmTimes.GAP_MILLIS_MAX + SLACK_MILLIS) {
         Span lease = vacancy.lease(ttl.toMillis());
         long refused = late.get(late.size() - 1).toMillis();
-        long since =
-            Math.max(lease.toMillis(), vacancy.takenSince(late.get(0).fromMillis(), refused));
         // The deadline counts from the beginning of a lease.
-        if (refused - since > deadline - granted) {
+        if (vacancy.takenMillis(lease.toMillis(), calm) > deadline - granted) {
           findings.add(finding(lease, leases, sentence(vacancy.lock(), lease, refused)));
         }
       }

@@ -37,10 +37,12 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
   record Hold(
       Span acquire, long renewedMillis, long seenMillis, long endMillis, boolean released) {}
 
-  /**
-   * @param blocked whether it was refused, or had to wait for its grant
-   */
-  record Request(Span time, boolean blocked) {}
+  record Request(Span time, boolean granted, boolean refused) {
+    /** Whether it was refused, or had to wait for its grant. */
+    boolean blocked() {
+      return refused || (granted && time.millis() > NOTABLE_MILLIS);
+    }
+  }
 
   /** The vacancies of a lock in order. The last one has no end. Notes the leases that it reads. */
   static List<Vacancy> all(History history, int keyId, Leases leases) {
@@ -55,7 +57,7 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
       Span time = time(history, id);
       Integer own = holdOfProcess.get(history.process(id));
       if (Recorder.isGrant(function)) {
-        requests.add(new Request(time, isBlocked(history, id, time)));
+        requests.add(new Request(time, outcome == Outcome.OK, isRefused(history, id)));
         if (outcome == Outcome.UNKNOWN) {
           unknown.add(time);
         } else if (outcome == Outcome.OK) {
@@ -79,11 +81,10 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
         history.returnedLine(id) > 0 ? history.returnedNanos(id) / NANOS_PER_MILLI : NEVER);
   }
 
-  private static boolean isBlocked(History history, int id, Span time) {
+  private static boolean isRefused(History history, int id) {
     return switch (history.outcome(id)) {
-      case OK -> time.toMillis() - time.fromMillis() > NOTABLE_MILLIS;
       case FAIL, NOT_DONE -> history.error(id) == null || "NotInTime".equals(history.error(id));
-      case UNKNOWN -> false;
+      case OK, UNKNOWN -> false;
     };
   }
 
@@ -159,21 +160,23 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
   }
 
   /**
-   * From when on the requests of this time show the lock as taken. A refusal shows that it has been
-   * all along. A wait for a grant shows only its own length, since the client may just be slow.
+   * For how long after a lease's end the calm times show the lock as taken. A refusal shows all the
+   * time before it. A wait shows only its own length, since the client may just be slow.
    */
-  long takenSince(long fromMillis, long toMillis) {
-    long since = toMillis;
-    for (Request request : requests) {
-      Span time = request.time();
-      if (time.toMillis() >= toMillis) {
-        since = Math.min(since, time.fromMillis());
+  long takenMillis(long endMillis, List<Span> calmTimes) {
+    long waited = 0;
+    long refused = endMillis;
+    for (Span calm : calmTimes) {
+      for (Span asked : askedIn(calm)) {
+        waited += Math.max(0, asked.toMillis() - Math.max(asked.fromMillis(), endMillis));
       }
-      if (request.blocked() && fromMillis <= time.toMillis() && time.toMillis() < next.toMillis()) {
-        return 0;
+      for (Request request : requests) {
+        if (request.refused() && calm.contains(request.time().fromMillis())) {
+          refused = Math.max(refused, Math.min(request.time().toMillis(), calm.toMillis()));
+        }
       }
     }
-    return since;
+    return Math.max(waited, Math.min(refused, next.toMillis()) - endMillis);
   }
 
   /** Joins requests that follow each other closely, since a single try takes no time. */

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.history.OpenOperation;
 import io.holdfast.chaos.history.Value;
+import io.holdfast.chaos.report.RunRecord.Fault;
 import java.io.IOException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -12,26 +15,78 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A lease ends at 3 s, and the lock is next granted at 60 s. Other locks are granted throughout.
  */
 class SlowGrantTest extends WrittenRun {
+  private static final String CRASHED = LOCK + "-crashed";
+
+  @BeforeEach
+  void crash() {
+    recorder.invoke(2, "acquire", CRASHED, null).ok(Value.lease(1, 3_000));
+  }
+
   @ParameterizedTest
   @CsvSource({"50, false, valid", "50, true, invalid", "4, false, invalid"})
   void aWaitThatEndsInAGrantShowsOnlyItsOwnLength(
       long askedSeconds, boolean isRefused, String verdict) throws IOException {
-    String lock = LOCK + "-crashed";
-    recorder.invoke(2, "acquire", lock, null).ok(Value.lease(1, 3_000));
     grants(0, askedSeconds * 1_000);
-    OpenOperation waiting = recorder.invoke(3, "acquire", lock, null);
+    OpenOperation waiting = ask(3);
     grants(askedSeconds * 1_000, 55_000);
     if (isRefused) {
       waiting.fail("NotInTime");
-      waiting = recorder.invoke(3, "acquire", lock, null);
+      waiting = ask(3);
     }
     grants(55_000, 60_000);
-    waiting.ok(Value.lease(2, 3_000));
-    grants(60_000, 61_000);
 
-    assertThat(judged().judged())
-        .filteredOn(it -> it.workload().equals(StuckLocks.NAME))
-        .extracting(it -> it.conclusion())
-        .containsExactly(verdict);
+    assertThat(verdictAfter(waiting)).isEqualTo(verdict);
+  }
+
+  @Test
+  void aRefusalShowsNothingAfterItself() throws IOException {
+    grants(0, 4_000);
+    OpenOperation early = ask(3);
+    grants(4_000, 10_000);
+    early.fail("NotInTime");
+    grants(10_000, 50_000);
+    OpenOperation slow = ask(3);
+    grants(50_000, 60_000);
+
+    assertThat(verdictAfter(slow)).isEqualTo("valid");
+  }
+
+  @Test
+  void anAcquireThatHangsSinceAFaultShowsNothing() throws IOException {
+    grants(0, 5_000);
+    OpenOperation hung = ask(4);
+    grants(5_000, 50_000);
+    OpenOperation slow = ask(3);
+    grants(50_000, 60_000);
+    hung.fail("NotInTime");
+
+    assertThat(verdictAfter(slow, fault("partition", 4, 6))).isEqualTo("valid");
+  }
+
+  @Test
+  void waitsThatFaultsCutOffAddUp() throws IOException {
+    grants(0, 4_000);
+    OpenOperation first = ask(3);
+    grants(4_000, 31_000);
+    first.info("connection lost");
+    grants(31_000, 33_000);
+    OpenOperation second = ask(4);
+    grants(33_000, 60_000);
+
+    assertThat(verdictAfter(second, fault("partition", 30, 32))).isEqualTo("invalid");
+  }
+
+  private OpenOperation ask(int process) {
+    return recorder.invoke(process, "acquire", CRASHED, null);
+  }
+
+  private String verdictAfter(OpenOperation granted, Fault... faults) throws IOException {
+    granted.ok(Value.lease(2, 3_000));
+    grants(60_000, 61_000);
+    return judged(faults).judged().stream()
+        .filter(it -> it.workload().equals(StuckLocks.NAME))
+        .findFirst()
+        .orElseThrow()
+        .conclusion();
   }
 }
