@@ -86,7 +86,9 @@ final class Exposure {
             it -> unknown.merge(it == null ? "in flight" : it.type().getName(), 1, Integer::sum));
     int unknowns = unknown.values().stream().mapToInt(Integer::intValue).sum();
     int notDone = history.size() - answered - unknowns;
-    return format("%,d calls, %,d overlapped, ", history.size(), overlapped)
+    return format(
+            "%,d %s, %,d overlapped, ",
+            history.size(), history.size() == 1 ? "call" : "calls", overlapped)
         + (notDone == 0 ? "" : format("%,d not done, ", notDone))
         + format("%,d of unknown outcome", unknowns)
         + (unknown.isEmpty()

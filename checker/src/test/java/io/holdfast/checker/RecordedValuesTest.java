@@ -56,6 +56,13 @@ class RecordedValuesTest extends RecorderFixture {
     Map.Entry<String, Object> entry = new AbstractMap.SimpleEntry<>("k", null);
     entry.setValue(entry);
     assertThat(PlainValues.shown(entry)).endsWith("k=...");
+    Map.Entry<Object, Object> inner = new AbstractMap.SimpleEntry<>(1, null);
+    inner.setValue(Map.entry(inner, inner));
+    Map.Entry<Object, Object> branching = Map.entry(inner, inner);
+    for (int level = 0; level < 100; level++) {
+      branching = Map.entry(branching, branching);
+    }
+    assertThat(PlainValues.shown(branching)).hasSizeLessThan(2_000);
   }
 
   @Test

@@ -49,7 +49,7 @@ final class ValueText {
       addAll("Optional[", optional.stream().toList(), this::add, "]");
     } else if (value instanceof Map.Entry<?, ?> entry
         && value.getClass().getClassLoader() == null) {
-      addEntry(entry);
+      addWithinLimit(entry);
     } else if (value instanceof Record own) {
       addRecord(own);
     } else {
@@ -84,6 +84,14 @@ final class ValueText {
       return components;
     } catch (ReflectiveOperationException | InaccessibleObjectException unreadable) {
       return null;
+    }
+  }
+
+  private void addWithinLimit(Map.Entry<?, ?> entry) {
+    if (text.length() < charsMax) {
+      addEntry(entry);
+    } else {
+      text.append("...");
     }
   }
 
