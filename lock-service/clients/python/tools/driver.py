@@ -7,6 +7,7 @@ import os
 import ssl
 import sys
 import threading
+from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +18,7 @@ import holdfast
 Message = dict[str, Any]
 FEATURES = ["shared", "semaphore", "election", "read", "events", "tls", "token"]
 FEATURES += ["scoped", "observe", "setToken", "resources", "stream", "maxHold", "acquireAll"]
+FEATURES += ["periods", "window", "overload"]
 
 clients: dict[str, holdfast.Client] = {}
 leases: dict[int, holdfast.Lease | holdfast.LeaseGroup] = {}
@@ -88,7 +90,20 @@ async def start_block(number: int, lock: holdfast.Lock) -> holdfast.Lease:
     return entered.result()
 
 
-async def release(number: int) -> None:
+async def acquire_period(request: Message) -> Message:
+    millis = request.get("atMillis")
+    at = None if millis is None else datetime.fromtimestamp(millis / 1000, timezone.utc)
+    period = holdfast.JobPeriod.every(request["every"], at=at)
+    result = await lock_of(request).once_per(period, stand_by=True).acquire_async()
+    if not result.granted:
+        return {"result": result.status}
+    lease = leases[request["id"]] = result.lease
+    assert lease.period
+    run = {"periodMillis": round(lease.period.timestamp() * 1000), "attempt": lease.attempt}
+    return {"result": "granted", "token": lease.token, **run, **remaining(lease)}
+
+
+async def release(number: int, outcome: str | None) -> None:
     if number not in leases:
         raise ValueError(f"there is no lease {number}")
     lease = leases.pop(number)
@@ -96,6 +111,10 @@ async def release(number: int) -> None:
         finished, task = scopes.pop(number)
         finished.set()
         await task
+    elif outcome == "succeeded" and isinstance(lease, holdfast.Lease):
+        await lease.succeed_async()
+    elif outcome == "given-back" and isinstance(lease, holdfast.Lease):
+        await lease.give_back_async()
     else:
         await lease.release_async()
 
@@ -116,6 +135,8 @@ async def perform(request: Message) -> Message:
             return {"name": "holdfast-python", "protocol": 3, "features": FEATURES}
         case "open":
             clients[request["client"]] = open_client(request)
+        case "acquire" if "every" in request:
+            return await acquire_period(request)
         case "acquire" if "locks" in request:
             locks = clients[request["client"]].locks(
                 *request["locks"], wait=wait_of(request), owner=request.get("owner")
@@ -133,7 +154,7 @@ async def perform(request: Message) -> Message:
         case "remaining":
             return remaining(leases.get(request["lease"]))
         case "release":
-            await release(request["lease"])
+            await release(request["lease"], request.get("outcome"))
         case "leader":
             return leader_of(await clients[request["client"]].leader_async(request["lock"]))
         case "observe":

@@ -18,9 +18,9 @@ import (
 )
 
 type request struct {
-	ID, Call, Lease                             int64
+	ID, Call, Lease, AtMillis                   int64
 	Op, Client, Lock, Owner, Mode, Value        string
-	Token, CAFile                               string
+	Token, CAFile, Every, Outcome               string
 	Endpoints, Locks                            []string
 	HoldMillis                                  time.Duration
 	TTLMillis, RequestTimeoutMillis, WaitMillis time.Duration
@@ -103,6 +103,7 @@ func perform(ctx context.Context, r request) (answer, error) {
 	case "hello":
 		features := []string{"shared", "semaphore", "election", "read", "events", "tls", "token"}
 		features = append(features, "scoped", "observe", "setToken", "resources", "stream", "maxHold", "acquireAll")
+		features = append(features, "periods", "window", "overload")
 		return answer{"name": "holdfast-go", "protocol": 3, "features": features}, nil
 	case "open":
 		return answer{}, open(r)
@@ -123,6 +124,12 @@ func perform(ctx context.Context, r request) (answer, error) {
 		if lease, ok := leases.LoadAndDelete(r.Lease); ok {
 			if finish, scoped := scopes.LoadAndDelete(r.Lease); scoped {
 				return answer{}, finish.(func() error)()
+			}
+			switch r.Outcome {
+			case "succeeded":
+				return answer{}, lease.(*holdfast.Lease).Succeed(ctx)
+			case "given-back":
+				return answer{}, lease.(*holdfast.Lease).GiveBack(ctx)
 			}
 			return answer{}, lease.(holding).Release(ctx)
 		}
@@ -187,7 +194,10 @@ func use(ctx context.Context, client *holdfast.Client, r request) (answer, error
 		return reply, err
 	}
 	lease, err := acquire(ctx, client, r)
+	var reason skip
 	switch {
+	case errors.As(err, &reason):
+		return answer{"result": reason}, nil
 	case errors.Is(err, holdfast.ErrBusy):
 		return answer{"result": "busy"}, nil
 	case errors.Is(err, context.Canceled):
@@ -196,7 +206,11 @@ func use(ctx context.Context, client *holdfast.Client, r request) (answer, error
 		return nil, err
 	}
 	leases.Store(r.ID, lease)
-	return answer{"result": "granted", "token": lease.Token(), "remainingMillis": lease.Remaining().Milliseconds()}, nil
+	reply := answer{"result": "granted", "token": lease.Token(), "remainingMillis": lease.Remaining().Milliseconds()}
+	if run, ok := lease.(*holdfast.Lease); ok && r.Every != "" {
+		reply["periodMillis"], reply["attempt"] = run.Period().UnixMilli(), run.Attempt()
+	}
+	return reply, nil
 }
 
 func withLeader(message answer, leader holdfast.Leader) answer {
@@ -226,6 +240,9 @@ func acquire(ctx context.Context, client *holdfast.Client, r request) (holding, 
 	default:
 		return nil, &holdfast.RefusedError{Code: "unsupported", Message: "mode " + r.Mode}
 	}
+	if r.Every != "" {
+		return acquirePeriod(ctx, client, r, options)
+	}
 	if r.Locks != nil {
 		all, err := client.AcquireAll(ctx, r.Locks, options...)
 		return group{all, r.Lock}, err
@@ -234,6 +251,23 @@ func acquire(ctx context.Context, client *holdfast.Client, r request) (holding, 
 		return startWork(ctx, client, r, options)
 	}
 	return client.Acquire(ctx, r.Lock, options...)
+}
+
+// A skip is the reason why a period was not granted.
+type skip holdfast.PeriodStatus
+
+func (s skip) Error() string { return string(s) }
+
+func acquirePeriod(ctx context.Context, client *holdfast.Client, r request, options []holdfast.Option) (*holdfast.Lease, error) {
+	period := holdfast.Every(r.Every, "")
+	if r.AtMillis != 0 {
+		period = period.At(time.UnixMilli(r.AtMillis))
+	}
+	result, err := client.OncePer(r.Lock, period).Acquire(ctx, append(options, holdfast.StandBy())...)
+	if err == nil && !result.Granted() {
+		err = skip(result.Status)
+	}
+	return result.Lease, err
 }
 
 // startWork runs work that ignores its context, and returns nil when the harness releases it.

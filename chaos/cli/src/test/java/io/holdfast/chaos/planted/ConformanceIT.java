@@ -121,6 +121,21 @@ class ConformanceIT {
     assertThat(report.lacksFeature()).isFalse();
   }
 
+  @Test
+  void optionalFeaturesAreReportedButDoNotCountAgainstDriverOfVersionThree()
+      throws IOException, InterruptedException {
+    Report report =
+        suite.check(greeting(",\"protocol\":3"), List.of("overload", "period", "window"));
+
+    assertThat(report.with(Verdict.SKIPPED))
+        .extracting(Result::detail)
+        .containsExactly(
+            "needs the features [overload]",
+            "needs the features [periods]",
+            "needs the features [window]");
+    assertThat(report.lacksFeature()).isFalse();
+  }
+
   /** A driver that answers only {@code hello}. */
   private static List<String> greeting(String fields) {
     String hello = "{\"id\":1,\"ok\":true,\"features\":[\"token\"]" + fields + "}";

@@ -18,6 +18,7 @@ import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The driver's end of the protocol, for clients on the JVM: serves {@link LockDriver}s on standard
@@ -103,6 +105,37 @@ public final class DriverServer {
     }
   }
 
+  /** A driver with the feature {@code periods}. */
+  public interface Periods extends Elections {
+    /**
+     * Asks for the period of a job.
+     *
+     * @param every the length of a period, such as {@code 1h}
+     * @param at when the job was started; if empty, the library reads its clock
+     */
+    CompletableFuture<Answer> acquirePeriod(
+        LockRequest request, String every, Optional<Instant> at);
+
+    /** A {@link Run} or a {@link Skip}. */
+    sealed interface Answer {}
+
+    /**
+     * A period that was not granted.
+     *
+     * @param reason {@code running}, {@code done} or {@code superseded}
+     */
+    record Skip(String reason) implements Answer {}
+
+    /**
+     * A granted period.
+     *
+     * @param end releases the hold with an outcome, as the driver protocol names it
+     */
+    record Run(
+        Hold hold, Instant period, int attempt, Function<String, CompletableFuture<Void>> end)
+        implements Answer {}
+  }
+
   /** A hold with the feature {@code events}. */
   public interface Notifying extends Hold {
     /** Adds listeners, which may be called on any thread. {@code lost} gets the reason. */
@@ -113,10 +146,13 @@ public final class DriverServer {
   private final Lines out;
   private final Executor loop = Executors.newSingleThreadExecutor();
   private final Map<String, LockDriver> clients = new HashMap<>();
-  private final Map<Long, CompletableFuture<Optional<Hold>>> cancellable = new HashMap<>();
+  private final Map<Long, CompletableFuture<?>> cancellable = new HashMap<>();
   private final Map<Long, Held> holds = new HashMap<>();
 
-  private record Held(Hold hold, Answers answers) {}
+  /**
+   * @param end releases the hold; only that of a period uses the outcome
+   */
+  private record Held(Hold hold, Answers answers, Function<String, CompletableFuture<Void>> end) {}
 
   private DriverServer(Library library, Lines out) {
     this.library = library;
@@ -160,7 +196,13 @@ public final class DriverServer {
       switch (request.path("op").asText()) {
         case "hello" -> hello(id);
         case "open" -> open(id, request);
-        case "acquire" -> await(id, request, acquire(request));
+        case "acquire" -> {
+          if (request.has("every")) {
+            acquirePeriod(id, request);
+          } else {
+            await(id, request, acquire(request));
+          }
+        }
         case "campaign" ->
             await(
                 id,
@@ -168,7 +210,8 @@ public final class DriverServer {
                 elections(request).campaign(lock(request), request.path("value").asText()));
         case "cancel" -> cancel(id, request.path("call").asLong());
         case "remaining" -> out.send(remaining(ok(id), request.path("lease").asLong()));
-        case "release" -> release(id, request.path("lease").asLong());
+        case "release" ->
+            release(id, request.path("lease").asLong(), request.path("outcome").asText());
         case "leader" -> answer(id, elections(request).leader(lock(request)), DriverServer::leader);
         case "read" -> read(id, request);
         case "close" -> close(id, request);
@@ -255,6 +298,30 @@ public final class DriverServer {
         : client(request).acquire(wanted(request));
   }
 
+  private void acquirePeriod(long id, JsonNode request) {
+    if (!(client(request) instanceof Periods periods)) {
+      throw unsupported("a period");
+    }
+    Optional<Instant> at =
+        Optional.ofNullable(request.get("atMillis")).map(it -> Instant.ofEpochMilli(it.asLong()));
+    await(
+        id,
+        request,
+        periods.acquirePeriod(plain(request), request.path("every").asText(), at),
+        answer -> {
+          if (answer instanceof Periods.Run run) {
+            granted(
+                id,
+                new Held(run.hold(), periods.answers(), run.end()),
+                ok(id)
+                    .put("periodMillis", run.period().toEpochMilli())
+                    .put("attempt", run.attempt()));
+          } else {
+            out.send(ok(id).put("result", ((Periods.Skip) answer).reason()));
+          }
+        });
+  }
+
   private void observe(long id, JsonNode request) {
     Consumer<Optional<Elections.Leader>> report =
         leader -> {
@@ -298,32 +365,45 @@ public final class DriverServer {
   }
 
   private void await(long id, JsonNode request, CompletableFuture<Optional<Hold>> acquire) {
+    Answers answers = client(request).answers();
+    await(
+        id,
+        request,
+        acquire,
+        hold -> {
+          if (hold.isEmpty()) {
+            out.send(endpoint(ok(id), answers, Call.ACQUIRE, lock(request)).put("result", "busy"));
+          } else {
+            granted(id, new Held(hold.get(), answers, outcome -> hold.get().release()), ok(id));
+          }
+        });
+  }
+
+  private <T> void await(
+      long id, JsonNode request, CompletableFuture<T> call, Consumer<T> respond) {
     // Cancelling the future of any other driver would lose its grant instead of withdrawing it.
     if (client(request) instanceof Elections) {
-      cancellable.put(id, acquire);
+      cancellable.put(id, call);
     }
-    Answers answers = client(request).answers();
     var unused =
-        acquire.whenCompleteAsync(
-            (hold, failure) -> {
+        call.whenCompleteAsync(
+            (result, failure) -> {
               cancellable.remove(id);
               if (failure instanceof CancellationException) {
                 out.send(ok(id).put("result", "cancelled"));
               } else if (failure != null) {
                 fail(id, failure);
-              } else if (hold.isEmpty()) {
-                out.send(
-                    endpoint(ok(id), answers, Call.ACQUIRE, lock(request)).put("result", "busy"));
               } else {
-                granted(id, hold.get(), answers);
+                respond.accept(result);
               }
             },
             loop);
   }
 
-  private void granted(long id, Hold hold, Answers answers) {
-    holds.put(id, new Held(hold, answers));
-    ObjectNode answer = endpoint(ok(id), answers, Call.ACQUIRE, hold.lock());
+  private void granted(long id, Held held, ObjectNode answer) {
+    Hold hold = held.hold();
+    holds.put(id, held);
+    endpoint(answer, held.answers(), Call.ACQUIRE, hold.lock());
     out.send(remaining(answer.put("result", "granted").put("token", hold.token()), id));
     if (hold instanceof Notifying notifying) {
       notifying.listen(
@@ -350,14 +430,14 @@ public final class DriverServer {
     out.send(ok(id));
   }
 
-  private void release(long id, long lease) {
+  private void release(long id, long lease, String outcome) {
     Held held = holds.remove(lease);
     if (held == null) {
       throw new OutcomeException(false, "lease-lost", "there is no lease " + lease);
     }
     answer(
         id,
-        held.hold().release().thenApply(done -> true),
+        held.end().apply(outcome).thenApply(done -> true),
         (answer, done) -> endpoint(answer, held.answers(), Call.RELEASE, held.hold().lock()));
   }
 

@@ -147,6 +147,13 @@ final class Client {
       return !call.answer().isDone();
     }
 
+    /** The call must not have ended. If it has failed, that is reported. */
+    void requirePending() throws InterruptedException {
+      if (!isPending()) {
+        throw Violation.certain(op + " answered " + answer() + " too early");
+      }
+    }
+
     /** Waits for the end; empty if the call succeeded. */
     Optional<OutcomeException> failure() throws InterruptedException {
       try {
@@ -180,6 +187,15 @@ final class Client {
       }
       Violation.require(failure.isDefinite() == definite, describe(failure) + expected);
       Violation.require(!"".equals(failure.getMessage()), op + " failed without a message");
+    }
+
+    /** The call must fail as {@code unavailable}, with a message that contains the cause. */
+    void isUnavailable(String cause) throws InterruptedException {
+      fails("unavailable", true);
+      OutcomeException failure = failure().orElseThrow();
+      if (!String.valueOf(failure.getMessage()).contains(cause)) {
+        throw Violation.unlessSlow(describe(failure) + "; expected a message with " + cause);
+      }
     }
 
     private Violation unexpected(OutcomeException failure, String expected) {
@@ -253,6 +269,11 @@ final class Client {
 
     Call release() {
       return send(request("release").put("lease", call.id()));
+    }
+
+    /** Releases the lease of a period. */
+    Call release(String outcome) {
+      return send(request("release").put("lease", call.id()).put("outcome", outcome));
     }
 
     Call cancel() {

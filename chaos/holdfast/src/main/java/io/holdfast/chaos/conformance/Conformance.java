@@ -30,15 +30,18 @@ public final class Conformance implements AutoCloseable {
   private static final List<Scenario> CONCURRENT =
       Stream.of(
               LockScenarios.ALL,
+              OverloadScenarios.ALL,
               LeaseScenarios.ALL,
               RetryScenarios.ALL,
               FailoverScenarios.ALL,
-              OwnershipScenarios.ALL)
+              OwnershipScenarios.ALL,
+              PeriodScenarios.ALL)
           .flatMap(List::stream)
           .toList();
 
   private static final List<Scenario> ALONE =
-      List.of(RetryScenarios.LEADER_KILLED, OwnershipScenarios.UNCONFIRMED);
+      List.of(
+          WindowScenario.SCENARIO, RetryScenarios.LEADER_KILLED, OwnershipScenarios.UNCONFIRMED);
 
   /**
    * How long the wear scenarios and the random one run.
@@ -80,7 +83,7 @@ public final class Conformance implements AutoCloseable {
     /** Whether it lacks a feature of its own version of the protocol. */
     public boolean lacksFeature() {
       List<String> expected =
-          all().filter(it -> it.protocol() <= protocol).map(Scenario::name).toList();
+          all().filter(it -> it.belongsTo(protocol)).map(Scenario::name).toList();
       return with(Verdict.SKIPPED).stream().map(Result::scenario).anyMatch(expected::contains);
     }
 

@@ -25,11 +25,10 @@ final class FailoverScenarios {
 
   /** One client has only its keep-alives to notice the cut, and the other only its try. */
   private static void cutOff(Stage stage, Manner manner) throws IOException, InterruptedException {
-    List<String> peers = stage.peers().cluster().clientAddresses();
     Client holder = stage.client(stage.shortTtl());
     Client idle = stage.client();
-    CutOffPeer ofHolder = new CutOffPeer(holder.wire(), peers, manner);
-    CutOffPeer ofIdle = new CutOffPeer(idle.wire(), peers, manner);
+    CutOffPeer ofHolder = stage.intercept(holder, new CutOffPeer(manner));
+    CutOffPeer ofIdle = stage.intercept(idle, new CutOffPeer(manner));
     idle.anchor().release().answer();
     Call held = holder.take();
 

@@ -12,6 +12,11 @@ import java.util.Set;
  * @param uses features without which it leaves some steps out
  */
 record Scenario(String name, int protocol, Set<String> needs, Set<String> uses, Script script) {
+  /**
+   * No version of the driver protocol includes these, so {@code --strict} does not ask for them.
+   */
+  private static final Set<String> OPTIONAL = Set.of("periods", "window", "overload");
+
   /** Returns if the client kept the rule, and throws {@link Violation} otherwise. */
   @FunctionalInterface
   interface Script {
@@ -28,6 +33,11 @@ record Scenario(String name, int protocol, Set<String> needs, Set<String> uses, 
 
   static Scenario ofVersion3(String name, Script script) {
     return new Scenario(name, 3, Set.of(), Set.of(), script);
+  }
+
+  /** Whether a driver with all features of this version runs it. */
+  boolean belongsTo(int version) {
+    return protocol <= version && needs.stream().noneMatch(OPTIONAL::contains);
   }
 
   Scenario using(Set<String> features) {

@@ -84,7 +84,11 @@ final class Stage implements AutoCloseable {
 
   /** Changes an {@code open} for scenarios that wait for the request timeout to pass. */
   void shortTimeout(ObjectNode open) {
-    open.put("requestTimeoutMillis", slowdown * SHORT_TIMEOUT.toMillis());
+    open.put("requestTimeoutMillis", shortTimeout().toMillis());
+  }
+
+  Duration shortTimeout() {
+    return slowed(SHORT_TIMEOUT);
   }
 
   /** Further clients live in a process that no other scenario shares. */
@@ -121,6 +125,18 @@ final class Stage implements AutoCloseable {
     changes.accept(open);
     client.send(open).answer();
     return client;
+  }
+
+  /** From now on, the policy sees what this client of the cluster sends. */
+  <T extends Interceptor.Policy> T intercept(Client client, T policy) throws IOException {
+    Interceptor.install(client.wire(), peers.cluster().clientAddresses(), policy);
+    return policy;
+  }
+
+  /** Ends a session of the cluster, as an administrator does. */
+  void endSession(long session) throws InterruptedException {
+    Peers.http(peers.cluster().clientAddress(1))
+        .call("DELETE", "/v1/sessions/" + session, null, Duration.ZERO);
   }
 
   /** The witness takes the lock, as soon as it is free. */

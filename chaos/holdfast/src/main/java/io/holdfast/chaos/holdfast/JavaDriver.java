@@ -61,7 +61,10 @@ public final class JavaDriver implements DriverServer.Library {
         "stream",
         "maxHold",
         "acquireAll",
-        "staleRead");
+        "staleRead",
+        "periods",
+        "window",
+        "overload");
   }
 
   @Override

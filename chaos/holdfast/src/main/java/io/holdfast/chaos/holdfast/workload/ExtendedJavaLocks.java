@@ -10,15 +10,20 @@ import io.holdfast.client.DistributedLock;
 import io.holdfast.client.ElectionListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.JobPeriod;
 import io.holdfast.client.Leadership;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseGroup;
 import io.holdfast.client.LossReason;
 import io.holdfast.client.OutcomeUnknownException;
+import io.holdfast.client.PeriodResult;
 import io.holdfast.client.Session;
 import io.holdfast.client.Watch;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +36,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** {@link JavaLocks} with elections and the other features that only the driver protocol has. */
-public final class ExtendedJavaLocks extends JavaLocks implements DriverServer.Extended {
+public final class ExtendedJavaLocks extends JavaLocks
+    implements DriverServer.Extended, DriverServer.Periods {
   private final HoldfastClient client;
   private final Map<Watch, CompletableFuture<?>> observations = new ConcurrentHashMap<>();
   private boolean usesDefaultSession;
@@ -147,6 +153,49 @@ public final class ExtendedJavaLocks extends JavaLocks implements DriverServer.E
               return Optional.empty();
             });
     return started;
+  }
+
+  /** Uses the default session, so that the library retries a pending call in a new one. */
+  @Override
+  public CompletableFuture<Answer> acquirePeriod(
+      LockRequest request, String every, Optional<Instant> at) {
+    JobPeriod period = JobPeriod.every(every, ZoneOffset.UTC);
+    CompletableFuture<PeriodResult> asked =
+        client
+            .lock(request.lock())
+            .owner(request.owner())
+            .oncePer(at.map(period::at).orElse(period))
+            .standBy()
+            .acquireAsync(request.timeout());
+    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    var unusedEnd =
+        asked.whenComplete(
+            (result, failure) -> {
+              if (failure != null) {
+                answer.completeExceptionally(failure);
+              } else if (!answer.complete(answerOf(result)) && result.granted()) {
+                var unused = result.lease().giveBackAsync();
+              }
+            });
+    var unusedCancel = answer.whenComplete((result, failure) -> asked.cancel(false));
+    return answer;
+  }
+
+  private static Answer answerOf(PeriodResult result) {
+    if (!result.granted()) {
+      return new Skip(result.status().name().toLowerCase(Locale.ROOT));
+    }
+    Lease lease = result.lease();
+    return new Run(
+        new LeaseHold(lease),
+        result.period(),
+        lease.attempt(),
+        outcome ->
+            switch (outcome) {
+              case "succeeded" -> lease.succeedAsync();
+              case "given-back" -> lease.giveBackAsync();
+              default -> lease.releaseAsync();
+            });
   }
 
   @Override
