@@ -3,7 +3,9 @@
 Outages and deployments follow; see disruptions.py. Through each way in, every period must have
 exactly one recorded success, whose work reached its last line. Until the outages, it must have a
 second attempt only after a kill, and a lock with keep-for must stay taken. Start it with ./check,
-which builds the hosts.
+which builds the hosts. To check only another client, give the command of its host, with absolute
+paths: `python3 experiment.py DIRECTORY_FOR_LOGS COMMAND...`. That host reads HOLDFAST_ENDPOINTS,
+and the lock of its job is `host`.
 
 The hours are simulated: the experiment tells each host what time it is, up to 0.9 of a period after
 the tick, and starts it as late in real time. A period waits until the one before it has run, and
@@ -40,7 +42,7 @@ LATE_MAX = 0.9
 PERIOD_SECONDS = 0.6
 
 # The leader is killed as soon as the job of that way and period runs.
-LEADER_KILLS = {("java", 4), ("command", 20), ("go", 38)}
+LEADER_KILLS = {("java", 4), ("command", 20), ("go", 38), ("host", 4), ("host", 20)}
 
 # Each further way has its kills of jobs so much later, which spreads the restarts of hosts.
 HANG_PERIOD, DIE_PERIODS, STAGGER = 8, (2, 15, 22), 5
@@ -152,14 +154,16 @@ def programs(directory: Path) -> dict[str, list[str]]:
     }
 
 
-def main(directory: Path) -> None:
+def main(directory: Path, host: list[str]) -> None:
+    directory.mkdir(parents=True, exist_ok=True)
+    commands = {"host": host} if host else programs(directory)
     with ExitStack() as stack:
         processes = Processes(directory, stack)
         cluster = Cluster(processes)
         processes.environment["HOLDFAST_ENDPOINTS"] = ",".join(cluster.addresses.values())
         ways = [
             KilledWay(name, number, program, cluster)
-            for number, (name, program) in enumerate(programs(directory).items())
+            for number, (name, program) in enumerate(commands.items())
         ]
         try:
             until("the cluster", cluster.is_ready)
@@ -176,4 +180,4 @@ def main(directory: Path) -> None:
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]))
+    main(Path(sys.argv[1]), sys.argv[2:])
