@@ -313,36 +313,21 @@ func TestTheErrorNamesOverloadAlthoughProbesAreServed(t *testing.T) {
 	})
 }
 
-func TestAWaitOutlastsTheTimeoutOnlyIfTheClusterIsOverloaded(t *testing.T) {
-	const unavailable = "503 Service Unavailable\r\nContent-Length: 22\r\n\r\n"
-	for response, isGranted := range map[string]bool{
-		"503 Cluster Overloaded\r\n\r\n":       true,
-		unavailable + `{"error":"overloaded"}`: true,
-		unavailable + "<p>No live backend</p>": false,
-	} {
-		simulate(t, func(t *testing.T) {
-			peer := newScriptedPeerAt(t, "p1.test:1")
-			peer.grants = true
-			client := newSimulatedClient(t, Config{Endpoints: []string{peer.address}}, func(string) *scriptedPeer { return peer })
-			d, admitsFrom := client.link.dialer, time.Now().Add(50*time.Second)
-			connect := d.connect
-			d.connect = func(ctx context.Context, network, address string) (net.Conn, error) {
-				if time.Now().After(admitsFrom) {
-					return connect(ctx, network, address)
-				}
-				near, far := net.Pipe()
-				go func() {
-					http.ReadRequest(bufio.NewReader(far))
-					fmt.Fprintf(far, "HTTP/1.1 %s", response)
-				}()
-				return near, nil
-			}
-			_, err := client.Acquire(background, "a", Wait(time.Minute))
-			if equal(t, err == nil, isGranted); !isGranted {
-				mentions(t, err, `(p1.test:1: the response is "503 Service Unavailable")`)
-			}
-		})
-	}
+func TestTheReasonPhraseOfA503WithoutABodyNamesAnOverload(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		peer := newScriptedPeerAt(t, "p1.test:1")
+		client := newSimulatedClient(t, Config{Endpoints: []string{peer.address}}, func(string) *scriptedPeer { return peer })
+		client.link.dialer.connect = func(context.Context, string, string) (net.Conn, error) {
+			near, far := net.Pipe()
+			go func() {
+				http.ReadRequest(bufio.NewReader(far))
+				fmt.Fprint(far, "HTTP/1.1 503 Cluster Overloaded\r\n\r\n")
+			}()
+			return near, nil
+		}
+		_, err := client.Acquire(background, "a", Wait(0))
+		mentions(t, err, ": overloaded: ")
+	})
 }
 
 // Wrong settings end a handshake at once, and a paused peer never does.

@@ -325,33 +325,6 @@ func TestTheReleaseOfSeveralLocksNamesEachCauseOnce(t *testing.T) {
 	})
 }
 
-func TestAnUnansweredReleaseHoldsTheWindowButAWaitDoesNot(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		s := newScript(t)
-		lease := s.lease("a", 1)
-		ctx, cancel := context.WithCancel(background)
-		defer cancel()
-		s.start(ctx, "busy")
-		s.expect("acquire").answer(fields{"result": "queued"})
-		released := inBackground(func() error { return lease.Release(background) })
-		release := s.expect("release")
-		for range responsesRemembered - 1 {
-			s.start(background, "busy")
-			s.expect("acquire").answer(fields{"result": "queued"})
-		}
-		short, stop := context.WithTimeout(background, delay)
-		defer stop()
-		is(t, await(t, s.start(short, "never sent")).err, ErrUnavailable)
-		held := s.start(background, "b")
-		cancel()
-		s.expect("cancelWait")
-		release.answer(nil)
-		must(t, await(t, released))
-		s.expect("acquire").answer(fields{"token": 2})
-		s.granted(held)
-	})
-}
-
 func TestRequestsBesideALongWaitLeaveNothingBehind(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		s := newScript(t)

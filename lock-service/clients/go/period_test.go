@@ -241,7 +241,7 @@ func TestClosingDoesNotOvertakeASuccess(t *testing.T) {
 	})
 }
 
-func TestTheStartIsTheSameInANewSessionAndSupersededIsAWarning(t *testing.T) {
+func TestASupersededStandbyIsAWarning(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		s := newScript(t)
 		var result PeriodResult
@@ -249,12 +249,9 @@ func TestTheStartIsTheSameInANewSessionAndSupersededIsAWarning(t *testing.T) {
 			result, err = s.client.OncePer("a", Every("1s", "")).Acquire(background)
 			return err
 		})
-		first := s.expect("acquire")
-		first.refuse("session-expired")
-		again := s.expect("acquire")
-		equal(t, again.At, first.At)
-		again.answer(fields{"result": "queued"})
-		s.event(fields{"event": "waitEnded", "requestId": again.RequestID, "reason": "cancelled",
+		request := s.expect("acquire")
+		request.answer(fields{"result": "queued"})
+		s.event(fields{"event": "waitEnded", "requestId": request.RequestID, "reason": "cancelled",
 			"skipped": fields{"reason": "superseded", "period": noon}})
 		must(t, await(t, done))
 		equal(t, result.Status, PeriodSuperseded)

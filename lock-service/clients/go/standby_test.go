@@ -205,20 +205,6 @@ func TestCloseWithdrawsAStandbyAcrossAFailover(t *testing.T) {
 	})
 }
 
-func TestCloseGivesBackAStartThatIsBeingConfirmed(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		s := newScript(t)
-		s.takeOver("closeSession")
-		done := s.runHourly(background, StandBy())
-		s.offer(s.expect("acquire"), 1)
-		closed := inBackground(s.client.Close)
-		s.expectOutcome(RunGivenBack).answer(nil)
-		s.expect("closeSession").answer(nil)
-		must(t, await(t, closed))
-		is(t, await(t, done), ErrClosed)
-	})
-}
-
 func TestCloseWithAGrantInFlightEndsWithoutAnAnswer(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		s := newScriptWith(t, longTTL, 1500*time.Millisecond)

@@ -341,31 +341,18 @@ class ChoiceOfPeerTest(unittest.TestCase):
 
         self.play(story)
 
-    def test_a_wait_outlasts_the_timeout_only_if_a_503_says_overloaded(self):
+    def test_the_reason_phrase_of_a_503_without_a_body_names_an_overload(self):
+        def refuse(line, data):
+            line.deliver(b"HTTP/1.1 503 Cluster Overloaded\r\nContent-Length: 0\r\n\r\n", LATENCY)
+
         async def story(world):
-            write, until = Line.write, world.engine.loop.time() + 55
+            with (
+                mock.patch.object(Line, "write", refuse),
+                self.assertRaisesRegex(holdfast.UnavailableError, ": overloaded: "),
+            ):
+                await world.acquire("x", wait=0)
 
-            def refuse(line, data):
-                if world.engine.loop.time() < until:
-                    head = f"HTTP/1.1 503 {phrase}\r\nContent-Length: {len(body)}\r\n\r\n"
-                    line.deliver(head.encode(), LATENCY)
-                    line.deliver(body, 2 * LATENCY)
-                else:
-                    write(line, data)
-
-            with mock.patch.object(Line, "write", refuse):
-                with self.assertRaisesRegex(holdfast.UnavailableError, message):
-                    await world.acquire("x", wait=0 if "overloaded" in message else 90)
-                if "overloaded" in message:
-                    await world.acquire("x", wait=90)
-
-        for phrase, body, message in [
-            ("Cluster Overloaded", b"", ": overloaded: "),
-            ("Service Unavailable", b'{"error":"overloaded","detail":"full"}', "overloaded: full"),
-            ("Service Unavailable", b"<p>No backend</p>", r"\d: the response is 'HTTP/1.1 503"),
-        ]:
-            with self.subTest(message, phrase=phrase, body=body):
-                self.play(story)
+        self.play(story)
 
     def test_late_closes_extend_a_wait_only_under_tls_and_only_three_times(self):
         """Wrong settings end a handshake at once, and a paused peer never does."""

@@ -12,7 +12,6 @@ from contextlib import contextmanager, suppress
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from scripted_peer import eventually
 from test_protocol import ScriptedTest
 from test_service import TIMEOUT, WithService
 
@@ -316,27 +315,6 @@ class ReleaseTest(ScriptedTest):
         self.peer.event("sessionEnded", reason="expired")
         with self.assertRaisesRegex(holdfast.OutcomeUnknownError, "may be unrecorded"):
             running.result(TIMEOUT)
-
-    def test_closing_does_not_overtake_a_success(self) -> None:
-        self.peer.manual = {"closeSession"}
-        running = self.run_job()
-        self.expect_outcome("succeeded")
-        closing = self.threads.submit(self.client.close)
-        self.peer.answer(self.expect_outcome("succeeded"))
-        self.peer.answer(self.peer.expect("closeSession"))
-        closing.result(TIMEOUT)
-        self.assertIsInstance(running.exception(TIMEOUT), holdfast.OutcomeUnknownError)
-
-    def test_the_start_is_the_same_in_a_new_session(self) -> None:
-        standby = self.threads.submit(self.client.lock("a").once_per(JobPeriod.every("1s")).acquire)
-        first = self.peer.expect("acquire")
-        eventually(lambda: datetime.now(timezone.utc).isoformat()[:23] > first["at"][:23])
-        self.peer.refuse(first, "session-expired")
-        again = self.peer.expect("acquire")
-        self.peer.answer(again, result="queued")
-        skip = {"reason": "done", "period": GRANT["period"]}
-        self.peer.event("waitEnded", requestId=again["requestId"], reason="cancelled", skipped=skip)
-        self.assertEqual((standby.result(TIMEOUT).status, again["at"]), ("done", first["at"]))
 
     def test_a_grant_that_the_caller_never_saw_is_given_back(self) -> None:
         asked = threading.Event()

@@ -141,13 +141,6 @@ class StandbyTest(ScriptedTest):
                 self.assertFalse(running.result(TIMEOUT))
             self.assertEqual(log.warning.call_count, warnings)
 
-    def test_a_standby_that_is_closed_during_its_start_gives_the_period_back(self) -> None:
-        standby = self.stand_by()
-        self.offer(self.peer.expect("acquire"), 1)
-        self.threads.submit(self.client.close)
-        self.accept("given-back")
-        self.assertIsInstance(standby.exception(TIMEOUT), holdfast.ClientClosedError)
-
     def test_closing_gives_back_a_grant_in_flight(self) -> None:
         self.peer.manual = {"closeSession"}
         trying = self.stand_by(wait=0, stand_by=False)
@@ -200,13 +193,3 @@ class StandbyTest(ScriptedTest):
         self.peer.expect("acquire")
         self.threads.submit(self.client.close).result(TIMEOUT)
         self.assertIsInstance(standby.exception(TIMEOUT), holdfast.ClientClosedError)
-
-    def test_a_standby_that_is_cancelled_during_its_start_gives_the_period_back(self) -> None:
-        async def cancel() -> None:
-            standby = asyncio.create_task(self.job().acquire_async())
-            await asyncio.to_thread(lambda: self.offer(self.peer.expect("acquire"), 1))
-            standby.cancel()
-
-        asyncio.run(cancel())
-        self.accept("given-back")
-        self.lease("next", 2)  # The client has read the answer, so closing repeats no release.

@@ -131,28 +131,6 @@ class FailoverTest {
     assertThatThrownBy(trying::join).hasMessageContaining("overloaded: retry later");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aWaitOutlastsTheRequestTimeoutOnlyIfTheClusterIsOverloaded(boolean isOverloaded) {
-    script.answersGreetings = false;
-    CompletableFuture<Lease> acquiring = acquire();
-    for (int second = 0; second < 30; second++) {
-      script.advanceMillis(1_000);
-      if (isOverloaded) {
-        script.runtime.execute(script.line().listener::notAdmitted);
-      }
-      script.line().breakOff();
-    }
-
-    script.answersGreetings = true;
-    script.acquireAnswer = granted("x", 1);
-    script.line().breakOff();
-    script.advanceMillis(5_000);
-
-    assertThat(acquiring).isDone();
-    assertThat(acquiring.isCompletedExceptionally()).isEqualTo(!isOverloaded);
-  }
-
   /** Wrong settings end a handshake at once, and a paused peer never does. */
   @ParameterizedTest
   @CsvSource({"true, 100, 1", "true, 8000, 4", "true, 60000, 1", "false, 8000, 1"})

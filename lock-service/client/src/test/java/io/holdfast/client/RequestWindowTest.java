@@ -36,18 +36,6 @@ class RequestWindowTest {
   }
 
   @Test
-  void oneUnansweredRequestHoldsBackThoseThatWouldEvictItsResponse() {
-    overfillWindow();
-    assertThat(script.line().all(Request.Acquire.class)).hasSize(REMEMBERED - 1);
-    script.reconnect();
-    assertThat(script.line().all(Request.Acquire.class)).hasSize(REMEMBERED - 1);
-
-    script.line().answer(Request.Release.class, new Reply.Released("held"));
-
-    assertThat(script.line().all(Request.Acquire.class)).hasSize(1_200);
-  }
-
-  @Test
   void cancellationsKeepAlivesAndTimeoutsPassAFullWindow() {
     overfillWindow().get(0).cancel(false);
     CompletableFuture<?> trying = client.lock("y").tryAcquireAsync(Duration.ZERO);

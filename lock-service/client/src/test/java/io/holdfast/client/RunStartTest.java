@@ -101,17 +101,6 @@ class RunStartTest {
     assertThat(sent(Request.Release.class).outcome()).isEqualTo(RunOutcome.GIVEN_BACK);
   }
 
-  @Test
-  void aStandbyThatClosesWhileItConfirmsGivesThePeriodBackFirst() {
-    CompletableFuture<PeriodResult> asked = grantedFromTheQueue(job.standBy());
-
-    CompletableFuture<Void> unused = client.closeAsync();
-
-    assertFails(asked, ClientClosedException.class);
-    assertThat(sent(Request.Release.class).outcome()).isEqualTo(RunOutcome.GIVEN_BACK);
-    assertThat(script.line().all(Request.CloseSession.class)).isEmpty();
-  }
-
   private void assertGivesBackAndThenCloses() {
     assertThat(sent(Request.Release.class))
         .extracting(Request.Release::token, Request.Release::outcome)

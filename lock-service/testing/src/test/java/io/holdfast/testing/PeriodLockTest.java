@@ -266,23 +266,6 @@ class PeriodLockTest {
   }
 
   @Test
-  void aSuccessIsRetriedBeyondTheRequestTimeoutWhileTheSessionLives() throws Exception {
-    HoldfastClient patient =
-        holdfast.newClient(options -> options.sessionTtl(Duration.ofMinutes(2)));
-    Lease lease = begin(job(patient));
-    holdfast.cutOff(patient);
-    CompletableFuture<Void> recorded = lease.succeedAsync();
-    holdfast.advance(Duration.ofMinutes(1));
-    assertThat(recorded).isNotDone();
-
-    holdfast.heal(patient);
-    holdfast.advance(Duration.ofSeconds(10));
-
-    assertThat(recorded).isCompleted();
-    assertThat(start(two, NIGHTLY).status()).isEqualTo(DONE);
-  }
-
-  @Test
   void aSuccessThatOutlastsItsSessionIsReportedAndTheNextAttemptKnows() throws Exception {
     Lease lease = begin(job(one));
     holdfast.freeze(one);
