@@ -4,14 +4,21 @@ import static io.holdfast.chaos.conformance.Client.NO_BOUND;
 import static io.holdfast.chaos.conformance.Violation.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.holdfast.chaos.conformance.Client.Call;
 import io.holdfast.chaos.conformance.Interceptor.Connection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
-/** One release stays unanswered while the client is asked for more waits than its window holds. */
+/**
+ * One release stays unanswered while the client is asked for more waits than its window holds. The
+ * scenario itself answers them with {@code queued}, so that a slow cluster cannot delay the
+ * verdict.
+ */
 final class WindowScenario implements Interceptor.Policy {
   /** Its burst would delay the other scenarios, so it is played alone. */
   static final Scenario SCENARIO = Scenario.of("window", WindowScenario::play, "window");
@@ -20,6 +27,7 @@ final class WindowScenario implements Interceptor.Policy {
   private static final int WAITS = WINDOW + 16;
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
+  private final Set<Long> queued = new HashSet<>();
   private boolean withholds = true;
   private int releases;
   private long withheld;
@@ -36,9 +44,8 @@ final class WindowScenario implements Interceptor.Policy {
     Call anchor = client.anchor();
     Call cancelled = client.acquire(NO_BOUND);
     List<Call> waits = new ArrayList<>();
-    stage.awaitWaiters(1);
     waits.add(client.acquire(NO_BOUND));
-    stage.awaitWaiters(2);
+    Stage.await(() -> seen.queued() == 2, "the client did not send two waits with numbers as ids");
     anchor.release();
     Stage.await(() -> seen.releases() > 0, "the client sent no release");
     while (waits.size() < WAITS) {
@@ -66,16 +73,21 @@ final class WindowScenario implements Interceptor.Policy {
           for (Call wait : waits) {
             wait.requirePending();
           }
-          return stage.state().waiting() == WAITS;
+          return seen.queued() > WAITS;
         },
         "delayed requests were never sent: an acquire counts as answered once it is queued");
   }
 
   @Override
-  public synchronized boolean passes(JsonNode request, Connection connection) {
+  public synchronized boolean passes(JsonNode request, Connection connection) throws IOException {
     long number = request.path("requestId").asLong();
     highest = Math.max(highest, number);
     sawCancellation |= Interceptor.is(request, "cancelWait");
+    if (Interceptor.is(request, "acquire") && request.path("waitMillis").asLong() != 0) {
+      queued.add(number);
+      connection.respond(queuedResponse(request));
+      return false;
+    }
     if (!withholds || !Interceptor.is(request, "release")) {
       return true;
     }
@@ -85,8 +97,22 @@ final class WindowScenario implements Interceptor.Policy {
     return false;
   }
 
+  private static JsonNode queuedResponse(JsonNode acquire) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("id", acquire.path("id").asLong())
+        .put("ok", true)
+        .put("result", "queued")
+        .put("lock", acquire.path("lock").asText())
+        .put("position", 1)
+        .put("session", acquire.path("session").asLong());
+  }
+
+  private synchronized int queued() {
+    return queued.size();
+  }
+
   private synchronized void requireWindow() {
-    require(withheld > 0, "the feature 'window' needs request ids that are numbers");
     require(
         highest < withheld + WINDOW,
         "request %d was sent while %d was unanswered: delay a request that is %d or more above"
