@@ -19,10 +19,14 @@ public final class SendWindow {
 
   private static final int MESSAGES_PER_WINDOW = 8;
 
+  /** No working link has a longer round trip, so a longer delay was a stall, and has ended. */
+  private static final int BASE_ELECTION_TIMEOUTS_MAX = 2;
+
   private record Sent(long end, long bytes, long nanos, long windowBytes, boolean alone) {}
 
   private final long bytesMax;
   private final long slackNanos;
+  private final long baseNanosMax;
   private final ArrayDeque<Sent> inflight = new ArrayDeque<>();
   private long inflightBytes;
   private long windowBytes;
@@ -37,6 +41,7 @@ public final class SendWindow {
   public SendWindow(long bytesMax, long electionTimeoutNanos) {
     this.bytesMax = bytesMax;
     this.slackNanos = electionTimeoutNanos / 4;
+    this.baseNanosMax = BASE_ELECTION_TIMEOUTS_MAX * electionTimeoutNanos;
     this.windowBytes = Math.min(INITIAL_BYTES, bytesMax);
   }
 
@@ -60,7 +65,7 @@ public final class SendWindow {
 
   /** The time within which a message should be acknowledged. */
   public long targetNanos() {
-    return 2 * baseNanos + slackNanos;
+    return 2 * Math.min(baseNanos, baseNanosMax) + slackNanos;
   }
 
   /** By how much the oldest message has missed the target; not positive if it has not. */

@@ -42,6 +42,23 @@ class PeerTrackerTest {
   }
 
   @Test
+  void aLostWindowIsNoticedSoonAlthoughTheLastOneTookMinutes() {
+    long stallNanos = 300_000_000_000L;
+    tracker.sentEntries(61, 10, 0);
+    tracker.heard(stallNanos);
+    tracker.matched(61, 60);
+    tracker.sentEntries(62, 10, stallNanos);
+    tracker.heartbeatAnswered(true);
+
+    tracker.heard(stallNanos + 1_200_000_000);
+    tracker.heartbeatAnswered(true);
+    assertThat(tracker.isEmptyAppendDue()).as("it may be queued").isFalse();
+    tracker.heard(stallNanos + 1_300_000_000);
+    tracker.heartbeatAnswered(true);
+    assertThat(tracker.isEmptyAppendDue()).isTrue();
+  }
+
+  @Test
   void whatAnInstalledSnapshotCoversIsNotUnderWayAnyMore() {
     tracker.fetchEnded();
     for (int index = 61; index <= 64; index++) {
