@@ -6,6 +6,7 @@ import io.holdfast.raft.message.FrameCodec;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.Sender;
 import io.holdfast.raft.spi.Transport;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -78,8 +79,32 @@ public final class PeerNetwork {
     private long busyUntilNanos;
     private long carriedBytes;
 
+    /** Ends with the frames that have not left the sender completely. */
+    private final ArrayDeque<Frame> queue = new ArrayDeque<>();
+
     private Link(RandomGenerator random) {
       this.random = random;
+    }
+  }
+
+  /** A message on one link. */
+  private static final class Frame {
+    private final Sender sender;
+    private final PeerId to;
+    private final Message message;
+
+    /** What is left to transmit; 0 if it entered a link without a limit. */
+    private final long bytes;
+
+    private long leftNanos;
+    private long previousArrivalNanos;
+    private boolean withdrawn;
+
+    private Frame(Sender sender, PeerId to, Message message, long bytes) {
+      this.sender = sender;
+      this.to = to;
+      this.message = message;
+      this.bytes = bytes;
     }
   }
 
@@ -167,8 +192,31 @@ public final class PeerNetwork {
 
   /** Limits both directions between two peers, so that messages queue up; 0 lifts the limit. */
   public void setBandwidth(PeerId one, PeerId other, long bitsPerSecond) {
-    link(one, other).bitsPerSecond = bitsPerSecond;
-    link(other, one).bitsPerSecond = bitsPerSecond;
+    setBandwidthOneWay(one, other, bitsPerSecond);
+    setBandwidthOneWay(other, one, bitsPerSecond);
+  }
+
+  /** The same for one direction. What is queued continues at the new rate. */
+  public void setBandwidthOneWay(PeerId from, PeerId to, long bitsPerSecond) {
+    Link link = link(from, to);
+    double formerBytesPerNano = link.bitsPerSecond / 8e9;
+    link.bitsPerSecond = bitsPerSecond;
+    for (Frame frame : withdraw(link)) {
+      long unsent = (long) ((frame.leftNanos - world.now()) * formerBytesPerNano);
+      enqueue(link, new Frame(frame.sender, to, frame.message, Math.min(frame.bytes, unsent)));
+    }
+  }
+
+  /** Takes back the frames that have not left the sender completely. */
+  private List<Frame> withdraw(Link link) {
+    List<Frame> waiting = link.queue.stream().filter(it -> it.leftNanos > world.now()).toList();
+    waiting.forEach(it -> it.withdrawn = true);
+    link.queue.clear();
+    link.busyUntilNanos = 0;
+    if (!waiting.isEmpty()) {
+      link.lastArrivalNanos = waiting.get(0).previousArrivalNanos;
+    }
+    return waiting;
   }
 
   /** The bytes of all frames that entered a link while its bandwidth was limited. */
@@ -240,23 +288,41 @@ public final class PeerNetwork {
     if (conditions.loss() > 0 && SeededRandom.chance(link.random, conditions.loss())) {
       return;
     }
-    if (link.bitsPerSecond > 0) {
-      occupy(from.self, to, from.codec.encode(sender, List.of(to), message).length);
-    }
-    deliverLater(link, sender, to, message);
+    int bytes = link.bitsPerSecond > 0 ? from.codec.encode(sender, List.of(to), message).length : 0;
+    link.carriedBytes += bytes;
+    Frame frame = new Frame(sender, to, message, bytes);
+    enqueue(link, frame);
     if (conditions.duplication() > 0
         && SeededRandom.chance(link.random, conditions.duplication())) {
-      deliverLater(link, sender, to, message);
+      deliverLater(link, frame);
     }
   }
 
-  private void occupy(PeerId from, PeerId to, int bytes) {
-    Link link = link(from, to);
+  private void enqueue(Link link, Frame frame) {
     long start = freeAtNanos(link);
-    link.carriedBytes += bytes;
-    link.busyUntilNanos = start + bytes * 8_000_000_000L / link.bitsPerSecond;
-    for (long at = start + PROGRESS_NANOS; at < link.busyUntilNanos; at += PROGRESS_NANOS) {
-      world.at(at + link.distanceNanos, () -> progressed(to, from));
+    if (link.bitsPerSecond > 0) {
+      link.busyUntilNanos = start + frame.bytes * 8_000_000_000L / link.bitsPerSecond;
+    }
+    frame.leftNanos = freeAtNanos(link);
+    frame.previousArrivalNanos = link.lastArrivalNanos;
+    while (!link.queue.isEmpty() && link.queue.getFirst().leftNanos <= world.now()) {
+      link.queue.removeFirst();
+    }
+    link.queue.addLast(frame);
+    reportProgress(link, frame, start + PROGRESS_NANOS);
+    deliverLater(link, frame);
+  }
+
+  private void reportProgress(Link link, Frame frame, long atNanos) {
+    if (atNanos < frame.leftNanos) {
+      world.at(
+          Math.max(world.now(), atNanos + link.distanceNanos),
+          () -> {
+            if (!frame.withdrawn) {
+              progressed(frame.to, frame.sender.peer());
+              reportProgress(link, frame, atNanos + PROGRESS_NANOS);
+            }
+          });
     }
   }
 
@@ -273,8 +339,10 @@ public final class PeerNetwork {
     return Math.max(world.now(), Math.max(link.cloggedUntilNanos, link.busyUntilNanos));
   }
 
-  private void deliverLater(Link link, Sender sender, PeerId to, Message message) {
-    PeerId from = sender.peer();
+  private void deliverLater(Link link, Frame frame) {
+    PeerId from = frame.sender.peer();
+    PeerId to = frame.to;
+    Message message = frame.message;
     long at = freeAtNanos(link) + delayNanos(link);
     if (conditions.lateRate() > 0 && SeededRandom.chance(link.random, conditions.lateRate())) {
       double skewed = link.random.nextDouble();
@@ -289,11 +357,11 @@ public final class PeerNetwork {
         () -> {
           Port target = ports.get(to);
           Transport.Listener listener = target == null ? null : target.listener;
-          if (listener != null && !link.cut) {
+          if (listener != null && !link.cut && !frame.withdrawn) {
             world.mix(MessageText.kind(message) * 1_000_003L + message.term());
             world.note(to, () -> "<- " + from + " " + MessageText.of(message));
             watchers.forEach(it -> it.arrived(from, to, message));
-            listener.received(sender, message);
+            listener.received(frame.sender, message);
           }
         });
   }
@@ -360,9 +428,11 @@ public final class PeerNetwork {
       return port == null ? new FrameCodec(CLUSTER, receiver, 1) : port.codec;
     }
 
+    /** As the real transport does, it discards the frames that wait for the connection. */
     @Override
     public void drop(PeerId peer) {
       world.coverage().mark("network: connection to a silent peer dropped");
+      withdraw(link(self, peer));
     }
 
     @Override
