@@ -51,12 +51,16 @@ final class CandidateRole {
   void start(boolean onLeadersRequest) {
     state.clock.campaignBegins(state.now());
     if (preVote) {
-      ask(preVoteRequest());
-      record(state.sender(), true);
+      askForPreVotes();
     } else {
       ask(new VoteRequest(campaignTerm, state.log().last(), onLeadersRequest));
       state.sendWhenDurable(state.self, new VoteReply(campaignTerm, true));
     }
+  }
+
+  void askForPreVotes() {
+    ask(preVoteRequest());
+    record(state.sender(), true);
   }
 
   /** Repeats the pre-vote for a peer that may have ignored it while it still heard its leader. */
@@ -110,7 +114,7 @@ final class CandidateRole {
           transitions.becomeLeader();
         }
       }
-      case LOST -> transitions.becomeFollower(state.currentTerm(), null);
+      case LOST -> transitions.becomeFollower(state.currentTerm(), state.leader());
       case PENDING -> {}
     }
   }

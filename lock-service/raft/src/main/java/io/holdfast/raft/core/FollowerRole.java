@@ -103,7 +103,8 @@ final class FollowerRole {
   /**
    * Replaces the heartbeats that wait behind a large message. The reply is a refusal at index 0,
    * which leaders of every release take as a sign of life and otherwise ignore. A peer that knows
-   * no leader sends it too, because the message may be from one.
+   * no leader sends it too, because the message may be from one. {@link StallWatch} bounds how long
+   * this protects the leader.
    */
   void onPartialMessage(PeerId from) {
     if (from.equals(state.leader())) {

@@ -504,6 +504,7 @@ final class LeaderRole {
       levels.beginIfHigher();
       replicator.heartbeat(trackers.values(), reads.round());
       handOverIfStrained();
+      exposeStalledRound();
       nextHeartbeatNanos = state.now() + state.timing.heartbeatNanos();
       commitNotifyPending = false;
       Configuration identified = reconfiguration.toIdentify(commonFeatureLevel(), firstOwnIndex);
@@ -514,6 +515,16 @@ final class LeaderRole {
       if (own != null) {
         proposeMembership(own); // if this is refused for now, the next heartbeat tries again
       }
+    }
+  }
+
+  /** Followers cannot see that a round stalls, but their {@link StallWatch} times an entry. */
+  private void exposeStalledRound() {
+    long last = state.log().lastIndex();
+    if (reads.unconfirmedNanos(state.now()) >= state.timing.electionTimeoutMaxNanos()
+        && last == state.commitIndex()
+        && transfer.target() == null) {
+      state.append(Entry.noOp(new EntryId(state.currentTerm(), last + 1)));
     }
   }
 

@@ -106,15 +106,15 @@ final class MessageRules {
     PeerId from = sender.peer();
     switch (message.kind()) {
       case APPEND_ENTRIES -> {
-        hearLeader(from);
+        hearLeader(from, message);
         follower.onAppendEntries(from, (AppendEntries) message);
       }
       case HEARTBEAT -> {
-        hearLeader(from);
+        hearLeader(from, message);
         follower.onHeartbeat(from, (Heartbeat) message);
       }
       case INSTALL_SNAPSHOT -> {
-        hearLeader(from);
+        hearLeader(from, message);
         follower.onInstallSnapshot(from, (InstallSnapshot) message);
       }
       case PRE_VOTE_REQUEST -> {
@@ -145,7 +145,7 @@ final class MessageRules {
     }
   }
 
-  private void hearLeader(PeerId from) {
+  private void hearLeader(PeerId from, Message message) {
     if (roles.leading != null) {
       throw new IllegalStateException(
           "two leaders in term " + state.currentTerm() + ": " + from + " and " + state.self);
@@ -157,6 +157,7 @@ final class MessageRules {
           "two leaders in term " + state.currentTerm() + ": " + from + " and " + state.leader());
     }
     state.clock.leaderContact(state.now());
+    state.stall.leaderMessage(message);
   }
 
   private void onTimeoutNow(PeerId from) {

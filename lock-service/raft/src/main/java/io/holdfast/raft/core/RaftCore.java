@@ -85,6 +85,7 @@ public final class RaftCore {
     if (degradedReason != null) {
       return;
     }
+    state.stall.observe();
     if (roles.leading != null) {
       roles.leading.tick();
       if (roles.leading.hasRemovedItself()) {
@@ -104,6 +105,8 @@ public final class RaftCore {
       } else {
         state.clock.rearm(state.now());
       }
+    } else {
+      roles.challengeStalledLeader();
     }
   }
 
@@ -139,7 +142,8 @@ public final class RaftCore {
 
   /**
    * Part of a large message has arrived from a peer. Heartbeats or their replies wait behind it, so
-   * it resets the same timers as they do. It confirms no round.
+   * it resets the same timers as they do. It confirms no round, and does not keep a majority from
+   * replacing a leader that serves nothing.
    */
   public void linkProgressed(PeerId peer) {
     PeerTracker tracker = roles.leading == null ? null : roles.leading.tracker(peer);

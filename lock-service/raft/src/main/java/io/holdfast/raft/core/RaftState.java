@@ -25,6 +25,7 @@ final class RaftState {
   final ReplicationLimits limits;
   final Outbox outbox = new Outbox();
   final ElectionClock clock;
+  final StallWatch stall;
   final Addresses addresses;
   private final RaftLog log;
   private final ConfigurationHistory configurations;
@@ -69,6 +70,7 @@ final class RaftState {
     nowNanos = now;
     this.random = random;
     clock = new ElectionClock(timing, random);
+    stall = new StallWatch(this, random);
     addresses = new Addresses(this, settings.listed());
     currentTerm = recovered.hardState().currentTerm();
     vote = recovered.hardState().vote();

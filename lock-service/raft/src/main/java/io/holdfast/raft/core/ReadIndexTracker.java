@@ -31,6 +31,8 @@ final class ReadIndexTracker {
   private long round = 1;
 
   private long confirmedRound;
+  private long timedRound;
+  private long timedNanos;
 
   ReadIndexTracker(Outbox outbox) {
     this.outbox = outbox;
@@ -76,6 +78,15 @@ final class ReadIndexTracker {
 
   void confirmed(long quorumRound) {
     confirmedRound = Math.max(confirmedRound, Math.min(quorumRound, round));
+  }
+
+  /** For how long a round has been unconfirmed, as far as regular calls of this method show. */
+  long unconfirmedNanos(long nowNanos) {
+    if (confirmedRound >= timedRound) {
+      timedRound = round;
+      timedNanos = nowNanos;
+    }
+    return nowNanos - timedNanos;
   }
 
   /** Answers the reads whose round is confirmed and whose index is applied. */

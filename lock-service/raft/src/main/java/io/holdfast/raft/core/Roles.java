@@ -41,6 +41,16 @@ final class Roles implements Transitions {
     campaign(CandidateRole.preVote(state, this), false);
   }
 
+  /** A follower asks for pre-votes for as long as its term is stalled, and keeps following. */
+  void challengeStalledLeader() {
+    if (state.stall.takeChallenge() && state.mayCampaign()) {
+      candidate = CandidateRole.preVote(state, this);
+      candidate.askForPreVotes();
+    } else if (role == Role.FOLLOWER && !state.stall.isStalled()) {
+      candidate = null;
+    }
+  }
+
   @Override
   public void becomeCandidate(boolean onLeadersRequest) {
     role = Role.CANDIDATE;

@@ -21,8 +21,8 @@ final class Voting {
   }
 
   /**
-   * Whether a campaign must be ignored because this peer hears a leader. It does answer when that
-   * leader itself asks for its vote, because then it no longer leads.
+   * Whether a campaign must be ignored because this peer hears a leader that serves. It does answer
+   * when that leader itself asks for its vote, because then it no longer leads.
    */
   boolean ignoresCampaigns(PeerId candidate) {
     if (roles.role == Role.LEADER) {
@@ -30,7 +30,8 @@ final class Voting {
     }
     return state.leader() != null
         && !candidate.equals(state.leader())
-        && state.clock.hearsLeader(state.now());
+        && state.clock.hearsLeader(state.now())
+        && !state.stall.isStalled();
   }
 
   /**
@@ -52,7 +53,7 @@ final class Voting {
     } else if (isNext && !granted) {
       if (own != null) {
         own.askAgain(from);
-      } else if (state.leader() != null) {
+      } else if (state.leader() != null && !state.stall.isStalled()) {
         state.clock.campaignSoon(state.now());
       }
     }
