@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One run of the attack {@code failover}: a healthy cluster, one outage, and the peer's return.
+ * One run of the attack {@code failover}: a healthy cluster, an outage of one peer, and its return.
  *
  * <p>The seed draws:
  *
@@ -24,8 +24,11 @@ import java.util.Map;
  *   <li>TTL: 5 s in half of the runs, and otherwise up to 10 s.
  *   <li>Failed peer: The leader in two thirds of the runs, otherwise a follower.
  *   <li>Fault: {@code kill}, {@code sigterm}, {@code pause}, {@code disk-hang}, {@code partition}
- *       (from the peers, or from the clients too), or {@code oneway} (inbound or outbound). In half
- *       of the partitions the peer sends no client away, so that the client must leave by itself.
+ *       (from the peers, or from the clients too), {@code oneway} (inbound or outbound), or {@code
+ *       clog} (slow links and a burst of writes). In half of the partitions the peer sends no
+ *       client away, so that the client must leave by itself.
+ *   <li>Length: Over two TTLs, or in a quarter of the runs anything from 1 ms to 10 minutes. In a
+ *       third of the runs the peer fails again as it recovers.
  *   <li>Addresses: All members, or one balancer. Behind it, the members' addresses are reachable or
  *       drop packets.
  *   <li>Balancer: Round robin, random, or least connections with a retry of refused connections.

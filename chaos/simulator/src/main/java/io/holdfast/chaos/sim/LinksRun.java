@@ -18,6 +18,7 @@ import java.util.Set;
  * One run of the attack {@code links}: a follower misses many writes, and returns over a {@link
  * SlowLink} that stays slow. Unless the quorum needs the follower, writes continue, and must not
  * wait for it. In some runs the leader dies halfway through, or the follower's disk has no room.
+ * Half of the runs have {@link FaultChains} instead.
  */
 final class LinksRun {
   private static final long BOOTSTRAP_MILLIS_MAX = 20_000;
@@ -75,6 +76,15 @@ final class LinksRun {
       return;
     }
     ServicePeer leader = cluster.leader().orElseThrow();
+    if (!link.chains()) {
+      catchUp(leader);
+    } else if (new FaultChains(world, time, cluster, link.plan().node().timing()).play(leader)) {
+      Liveness.everyPeerServes(world, time, cluster::peers);
+    }
+    cluster.peers().stream().filter(ServicePeer::isUp).forEach(replicas::checkState);
+  }
+
+  private void catchUp(ServicePeer leader) {
     List<ServicePeer> followers = cluster.peers().stream().filter(it -> it != leader).toList();
     ServicePeer slow = followers.get(0);
     if (!missWrites(leader, slow)) {
@@ -103,7 +113,6 @@ final class LinksRun {
     } else if (catchesUp(leader, slow)) {
       Liveness.everyPeerServes(world, time, () -> List.of(leader, slow));
     }
-    cluster.peers().stream().filter(ServicePeer::isUp).forEach(replicas::checkState);
   }
 
   private boolean missWrites(ServicePeer leader, ServicePeer slow) {

@@ -30,7 +30,9 @@ public enum SimAttack {
   FAILOVER,
   /** Many hosts start jobs by a real calendar. Each job that is due is run, or reported. */
   JOBS,
-  /** A follower catches up over a slow or distant link, which it must use fully and once. */
+  /**
+   * A slow link must be used fully and once, and a healthy majority must serve after any faults.
+   */
   LINKS;
 
   private static final int APPLICATION_PEERS = 3;

@@ -71,7 +71,9 @@ class BugHunterTest {
     "W01, slow-link",
     "W02, slow-link",
     "W03, slow-link",
-    "W04, slow-link"
+    "W04, slow-link",
+    "W05, majority",
+    "W06, majority"
   })
   @Tag("nightly")
   void aBugThatOnlyKeepsWorkFromBeingDoneIsFound(String name, String check) {

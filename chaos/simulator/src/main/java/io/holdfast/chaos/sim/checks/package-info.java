@@ -122,6 +122,8 @@
  *   <li>{@code slow-link}, in the attack {@code links}: A follower catches up in 1.3 times the
  *       bytes that it lacks, and in 1.3 times the time of a TCP copy plus two election timeouts. It
  *       keeps its leader, and delays no write that has a quorum without it.
+ *   <li>{@code majority}, in the attack {@code links}: While a majority has no fault, it renews a
+ *       session and applies an entry within twice the limit of silence plus four election timeouts.
  *   <li>{@code liveness}: A leader is elected within 5 s of healing and becomes ready, its log
  *       commits, and the peers converge. Progress extends the last three deadlines. No current peer
  *       claims to lag. In a quiet run, once all members have been running and connected for 10 s,

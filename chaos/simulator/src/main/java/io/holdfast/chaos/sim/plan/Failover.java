@@ -7,6 +7,7 @@ import io.holdfast.raft.driver.SnapshotPolicy;
 import io.holdfast.raft.sim.PeerNetwork;
 import io.holdfast.raft.sim.SeededRandom;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -14,17 +15,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a seed draws for the attack {@code failover}: default settings, and one outage of one peer.
  * All times count from the moment when the cluster is ready.
  *
- * @param plan its {@code faultMillis} is the end of the outage
+ * @param plan its {@code faultMillis} is when all faults have ended
  * @param outage empty under {@code --faults none}
  * @param ofLeader whether the outage hits the leader or a follower
  * @param unannounced whether a peer that is cut off sends no client away, as in earlier releases.
  *     Otherwise the peer would hide a client that cannot leave by itself
  * @param handshakeMillis the time that a peer spends on each handshake; 0 without TLS
+ * @param lastsMillis the length of the outage
  */
 public record Failover(
     Plan plan,
@@ -33,7 +36,9 @@ public record Failover(
     boolean unannounced,
     long beginMillis,
     Route route,
-    long handshakeMillis) {
+    long handshakeMillis,
+    long lastsMillis,
+    Optional<Relapse> relapse) {
   /** The least TTL for which guarantees.md makes the promise. */
   public static final long TTL_MILLIS_MIN = 5_000;
 
@@ -42,6 +47,30 @@ public record Failover(
 
   /** By then the first clients are connected and hold their locks. */
   public static final long WARM_UP_MILLIS = 2_000;
+
+  /** An outage that lasts until the plan's faults end. */
+  public Failover(
+      Plan plan,
+      Optional<Outage> outage,
+      boolean ofLeader,
+      boolean unannounced,
+      long beginMillis,
+      Route route,
+      long handshakeMillis) {
+    this(
+        plan,
+        outage,
+        ofLeader,
+        unannounced,
+        beginMillis,
+        route,
+        handshakeMillis,
+        plan.faultMillis() - beginMillis,
+        Optional.empty());
+  }
+
+  /** The same peer fails again, {@code afterMillis} after the end of its outage. */
+  public record Relapse(Outage outage, long afterMillis, long lastsMillis) {}
 
   /** How a peer fails. */
   public enum Outage {
@@ -52,7 +81,10 @@ public record Failover(
     CUT_FROM_PEERS_AND_CLIENTS(Fault.PARTITION),
     CUT_INBOUND(Fault.ONEWAY),
     CUT_OUTBOUND(Fault.ONEWAY),
-    DISK_HANG(Fault.DISK_HANG);
+    DISK_HANG(Fault.DISK_HANG),
+    SLOW_INBOUND(Fault.CLOG),
+    SLOW_OUTBOUND(Fault.CLOG),
+    SLOW_BOTH_WAYS(Fault.CLOG);
 
     private final Fault fault;
 
@@ -110,12 +142,20 @@ public record Failover(
     boolean slowDisk = SeededRandom.chance(random, 0.2);
     boolean far = SeededRandom.chance(random, 0.15);
     Optional<Outage> outage = outage(draws.of("failover-outage", 0), options);
+    RandomGenerator course = draws.of("failover-course", 0);
+    long givenMillis = Objects.requireNonNullElse(options.faultMillis(), endMillis) - beginMillis;
+    boolean drawn = options.faultMillis() == null && outage.isPresent();
+    long lastsMillis = drawn ? lastsMillis(course, givenMillis) : givenMillis;
+    Optional<Relapse> relapse = drawn ? relapse(course, options) : Optional.empty();
+    long relapseMillis = relapse.map(it -> it.afterMillis() + it.lastsMillis()).orElse(0L);
     Plan plan =
         new Plan(
             Objects.requireNonNullElse(options.peers(), peers),
             Objects.requireNonNullElse(options.clients(), clients),
-            Objects.requireNonNullElse(options.faultMillis(), endMillis),
-            outage.map(it -> Set.of(it.fault)).orElse(Set.of()),
+            beginMillis + Math.max(givenMillis, lastsMillis + relapseMillis),
+            Stream.concat(outage.stream(), relapse.map(Relapse::outage).stream())
+                .map(Outage::fault)
+                .collect(Collectors.toCollection(() -> EnumSet.noneOf(Fault.class))),
             0,
             false,
             new Plan.Node(
@@ -137,7 +177,28 @@ public record Failover(
         random.nextBoolean() && outage.filter(Outage::isCut).isPresent(),
         beginMillis,
         SeededRandom.oneOf(random, Route.DIRECT, Route.DIRECT, Route.BALANCER, Route.BALANCER_ONLY),
-        SeededRandom.oneOf(random, 0L, 0L, 10L, 100L));
+        SeededRandom.oneOf(random, 0L, 0L, 10L, 100L),
+        lastsMillis,
+        relapse);
+  }
+
+  private static long lastsMillis(RandomGenerator random, long usualMillis) {
+    int twentieth = random.nextInt(20);
+    if (twentieth == 0) {
+      return FaultLengths.longMillis(random);
+    }
+    return twentieth < 5 ? FaultLengths.briefMillis(random) : usualMillis;
+  }
+
+  private static Optional<Relapse> relapse(RandomGenerator random, SimOptions options) {
+    long afterMillis = SeededRandom.between(random, 1, SeededRandom.oneOf(random, 5, 100));
+    long lastsMillis =
+        random.nextBoolean()
+            ? FaultLengths.briefMillis(random)
+            : FaultLengths.lastingMillis(random);
+    return outage(random, options)
+        .filter(it -> random.nextInt(3) == 0)
+        .map(it -> new Relapse(it, afterMillis, lastsMillis));
   }
 
   private static Optional<Outage> outage(RandomGenerator random, SimOptions options) {
@@ -160,7 +221,10 @@ public record Failover(
    * a silent peer by its next keep-alive. A follower whose disk hangs sends clients away after 5 s.
    */
   public long notificationMillisMax() {
-    long unnoticedMillis = outage.equals(Optional.of(Outage.DISK_HANG)) ? 5_000 : 0;
+    boolean hangs =
+        Stream.concat(outage.stream(), relapse.map(Relapse::outage).stream())
+            .anyMatch(Outage.DISK_HANG::equals);
+    long unnoticedMillis = hangs ? 5_000 : 0;
     return Math.max(unnoticedMillis, ttlMillis() / 3) + 3_000;
   }
 
@@ -177,12 +241,21 @@ public record Failover(
         outage
             .map(
                 it ->
-                    "#0 %s: %s from %d ms to %d ms"
+                    "#0 %s: %s from %d ms to %d ms%s"
                         .formatted(
                             ofLeader ? "the leader" : "a follower",
                             title(it) + (unannounced ? ", unannounced," : ""),
                             beginMillis,
-                            plan.faultMillis()))
+                            beginMillis + lastsMillis,
+                            relapse
+                                .map(
+                                    again ->
+                                        ", then "
+                                            + title(again.outage())
+                                            + " for "
+                                            + again.lastsMillis()
+                                            + " ms")
+                                .orElse("")))
             .orElse("no fault"));
   }
 }

@@ -21,6 +21,7 @@ import java.util.random.RandomGenerator;
  * @param killed whether the follower was down, or only cut off
  * @param needed whether the leader has no quorum without it
  * @param interrupted whether the link loses everything for a moment, halfway through
+ * @param chains whether the run has chains of faults instead, to which only the plan applies
  */
 public record SlowLink(
     Plan plan,
@@ -29,7 +30,8 @@ public record SlowLink(
     int missedWrites,
     boolean killed,
     boolean needed,
-    boolean interrupted) {
+    boolean interrupted,
+    boolean chains) {
   /** Why these options do not describe such a run; empty if they do. */
   public static Optional<String> objection(SimOptions options) {
     if (Objects.equals(options.peers(), 1)) {
@@ -50,7 +52,9 @@ public record SlowLink(
     SnapshotPolicy usual = SnapshotPolicy.DEFAULT;
     SnapshotPolicy frequent =
         new SnapshotPolicy(20, usual.bytesBetween(), 0, usual.chunkBytes(), usual.windowChunks());
-    ReplicationLimits limits = ReplicationLimits.DEFAULT;
+    RandomGenerator kind = draws.of("slow-link-kind", 0);
+    boolean chains = kind.nextBoolean();
+    ReplicationLimits limits = chains ? drawWindow(kind) : ReplicationLimits.DEFAULT;
     ReplicationLimits fromDisk =
         new ReplicationLimits(
             limits.appendBytesMax(),
@@ -85,7 +89,20 @@ public record SlowLink(
         300 + random.nextInt(1_200),
         random.nextBoolean(),
         random.nextInt(3) == 0,
-        random.nextInt(3) == 0);
+        random.nextInt(3) == 0,
+        chains);
+  }
+
+  /** Small enough, in most runs, that a few seconds of writes fill it. */
+  private static ReplicationLimits drawWindow(RandomGenerator random) {
+    ReplicationLimits usual = ReplicationLimits.DEFAULT;
+    return new ReplicationLimits(
+        usual.appendBytesMax(),
+        SeededRandom.oneOf(random, 16, 64, usual.inflightMessagesMax()),
+        usual.inflightBytesMax(),
+        usual.uncommittedBytesMax(),
+        usual.pendingReadsMax(),
+        usual.logCacheBytesMax());
   }
 
   /** The bytes that the link carries in this time. */
@@ -106,6 +123,9 @@ public record SlowLink(
 
   @Override
   public String toString() {
+    if (chains) {
+      return plan.peers() + " peers; chains of faults, which --trace shows";
+    }
     return "%d peers; a follower is %s for %d writes, and returns over %d kbit/s and %d ms%s%s"
         .formatted(
             plan.peers(),

@@ -1,0 +1,84 @@
+package io.holdfast.chaos.sim.checks;
+
+import io.holdfast.chaos.sim.cluster.Cluster;
+import io.holdfast.chaos.sim.cluster.Publisher;
+import io.holdfast.chaos.sim.cluster.ServicePeer;
+import io.holdfast.raft.core.Timing;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.List;
+
+/**
+ * A healthy majority serves within a few election timeouts, whatever the others do and whatever
+ * came before. A lease holder sends keep-alives and writes to the healthy peers in turn. Within the
+ * bound after it was sent, a later keep-alive must succeed, and the healthy peers must apply a new
+ * entry.
+ */
+public final class MajorityCheck {
+  public static final String NAME = "majority";
+
+  private static final long MILLI = 1_000_000;
+
+  private final SimWorld world;
+  private final Cluster cluster;
+  private final Publisher holder;
+  private final long everyNanos;
+  private final long boundNanos;
+  private List<ServicePeer> healthy = List.of();
+  private long renewedNanos;
+  private long appliedNanos;
+  private long appliedIndex;
+  private int probes;
+
+  public MajorityCheck(SimWorld world, Cluster cluster, Timing timing, Publisher holder) {
+    this.world = world;
+    this.cluster = cluster;
+    this.holder = holder;
+    everyNanos = timing.electionTimeoutMinNanos();
+    boundNanos = boundMillis(timing) * MILLI;
+  }
+
+  /** Twice the time to notice a stall, and four elections for split votes. */
+  public static long boundMillis(Timing timing) {
+    return 2 * timing.silenceNanos() / MILLI + 4 * timing.electionTimeoutMaxMillis();
+  }
+
+  /** Begins with all peers healthy. The holder has its lock. */
+  public void start() {
+    failing(List.of());
+    probe();
+  }
+
+  /** From now on only this minority has faults. The bound starts again. */
+  public void failing(List<ServicePeer> minority) {
+    healthy = cluster.peers().stream().filter(it -> !minority.contains(it)).toList();
+    renewedNanos = world.now();
+    appliedNanos = world.now();
+  }
+
+  private void probe() {
+    long now = world.now();
+    List<ServicePeer> running = healthy.stream().filter(ServicePeer::isUp).toList();
+    for (ServicePeer peer : running) {
+      if (peer.core().appliedIndex() > appliedIndex) {
+        appliedIndex = peer.core().appliedIndex();
+        appliedNanos = now;
+      }
+    }
+    if (now - renewedNanos > boundNanos) {
+      violate("renew no session");
+    } else if (now - appliedNanos > boundNanos) {
+      violate("apply no entry");
+    }
+    ServicePeer at = healthy.get(probes++ % healthy.size());
+    holder.renew(at, () -> renewedNanos = Math.max(renewedNanos, now));
+    holder.publish(at, 1);
+    world.after(everyNanos, this::probe);
+  }
+
+  private void violate(String what) {
+    world.violate(
+        NAME,
+        "the healthy peers %s %s for %d ms"
+            .formatted(healthy.stream().map(ServicePeer::id).toList(), what, boundNanos / MILLI));
+  }
+}
