@@ -103,6 +103,10 @@ final class Calls {
   }
 
   /** Monotonic time. Any thread. */
+  ClientRuntime.Windows windows() {
+    return runtime.windows();
+  }
+
   long nanoTime() {
     return runtime.nanoTime();
   }

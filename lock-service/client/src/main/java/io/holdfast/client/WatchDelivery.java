@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * pauses, and resumes after the last event when the listener has caught up.
  */
 final class WatchDelivery implements WatchCore.Listener {
-  static final int EVENTS_WAITING_MAX = 1_024;
 
   private final Calls calls;
   private final WatchListener listener;
   private final Consumer<Event.LockChanged> changes;
   private final Executor lane;
+  private final int waitingMax;
   private final AtomicInteger waiting = new AtomicInteger();
 
   /** Only inside the core. */
@@ -30,6 +30,7 @@ final class WatchDelivery implements WatchCore.Listener {
 
   WatchDelivery(Calls calls, WatchListener listener) {
     this.calls = calls;
+    this.waitingMax = calls.windows().watchEvents();
     this.listener = listener;
     this.lane = calls.callbacks().newLane("the watch listener " + listener.getClass().getName());
     this.changes = changesOf(listener);
@@ -82,7 +83,7 @@ final class WatchDelivery implements WatchCore.Listener {
 
   @Override
   public void changed(Event.LockChanged change) {
-    if (waiting.incrementAndGet() == EVENTS_WAITING_MAX && watch != null) {
+    if (waiting.incrementAndGet() == waitingMax && watch != null) {
       watch.suspend();
       suspended = true;
     }

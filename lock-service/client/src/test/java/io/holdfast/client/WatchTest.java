@@ -8,6 +8,7 @@ import io.holdfast.api.LeaderHint;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
+import io.holdfast.client.spi.ClientRuntime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -216,10 +217,11 @@ class WatchTest {
     long index = 0;
     while (slow.line().all(Request.Unwatch.class).isEmpty()) {
       slow.line().tell(changed(++index));
-      assertThat(index).isLessThanOrEqualTo(WatchDelivery.EVENTS_WAITING_MAX);
+      assertThat(index).isLessThanOrEqualTo(ClientRuntime.Windows.DEFAULT.watchEvents());
     }
     slow.line().tell(changed(index + 1));
-    assertThat(callbacks.size()).isLessThanOrEqualTo(WatchDelivery.EVENTS_WAITING_MAX + 2);
+    assertThat(callbacks.size())
+        .isLessThanOrEqualTo(ClientRuntime.Windows.DEFAULT.watchEvents() + 2);
 
     while (!callbacks.isEmpty()) {
       callbacks.remove().run();

@@ -69,7 +69,7 @@ final class ApplyStep {
    * @return the refusal if the state would grow above its bound
    */
   CommandResult.@Nullable LimitExceeded makeRoom(long more, @Nullable LockRecord... needed) {
-    long max = state.limits.get(Limit.STATE_BYTES);
+    long max = state.bytesMax();
     long before = state.chargedBytes();
     int left =
         Feature.EVICTION_BY_BYTES.isIn(state.level)

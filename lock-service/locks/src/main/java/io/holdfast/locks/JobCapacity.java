@@ -16,7 +16,7 @@ final class JobCapacity {
   /** How much the records take of what the reserve leaves them, by the tighter limit. */
   static long percentUsed(State state, int reservePercent) {
     return Math.max(
-        percent(state.jobs.bytes(), state.limits.get(Limit.STATE_BYTES), reservePercent),
+        percent(state.jobs.bytes(), state.bytesMax(), reservePercent),
         percent(state.jobs.size(), state.limits.get(Limit.LOCKS), reservePercent));
   }
 
@@ -35,7 +35,7 @@ final class JobCapacity {
 
   /** The lock's next record, with as much of its history as there is space for. */
   static Job fitted(State state, LockRecord lock, Job next) {
-    long max = state.limits.get(Limit.STATE_BYTES);
+    long max = state.bytesMax();
     long allowed =
         Weight.ofHistory(lock.job)
             + Math.max(0, max - max / PARTS_PER_STATE - state.chargedBytes());

@@ -36,6 +36,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   private static final int PROBLEM_CHARACTERS_MAX = ResultCodec.PROBLEM_BYTES_MAX / 4;
 
   private final EventLog events = new EventLog();
+  private final MachineSizes sizes;
   private final ApplyStep step;
   private final SessionCommands sessionCommands;
   private final LockCommands lockCommands;
@@ -43,6 +44,13 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   private State state = new State();
 
   public LockStateMachine() {
+    this(MachineSizes.DEFAULT);
+  }
+
+  /** A machine with smaller sizes, which a simulated load can reach. */
+  public LockStateMachine(MachineSizes sizes) {
+    this.sizes = sizes;
+    state.bytesCeiling = sizes.stateBytesMax();
     step = new ApplyStep(state, events);
     sessionCommands = new SessionCommands(step);
     lockCommands = new LockCommands(step);
@@ -544,6 +552,10 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     return Optional.ofNullable(live.answers.get(request)).map(Answers.Answer::result);
   }
 
+  public MachineSizes sizes() {
+    return sizes;
+  }
+
   /** The limits in force. */
   public LimitsInForce limits() {
     return state.limits;
@@ -577,7 +589,9 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   @Override
   public Restore beginRestore() {
     return new StateRestore(
+        sizes.restoreRecordsMax(),
         restored -> {
+          restored.bytesCeiling = sizes.stateBytesMax();
           state = restored;
           step.replaceState(restored);
           events.drain();

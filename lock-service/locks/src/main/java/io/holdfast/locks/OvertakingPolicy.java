@@ -33,12 +33,13 @@ public final class OvertakingPolicy {
   private static final int CHEAP_STEPS = 2_000;
 
   /** Multi-locks that one look follows. With more of them, a pass takes several looks. */
-  private static final int SLICE_WAITS_MAX = 1_000;
+  public static final int SLICE_WAITS_MAX = 1_000;
 
   private static final long REST_NANOS_PER_STEP = 2_000;
 
   private final LockStateMachine machine;
   private final long pauseMillis;
+  private final int sliceWaitsMax;
   private final ToLongFunction<RequestRef> untilTimeout;
 
   /** By the places of their multi-locks. */
@@ -58,6 +59,16 @@ public final class OvertakingPolicy {
    */
   public OvertakingPolicy(
       LockStateMachine machine, long pauseMillis, ToLongFunction<RequestRef> untilTimeout) {
+    this(machine, pauseMillis, untilTimeout, SLICE_WAITS_MAX);
+  }
+
+  /** The same with another size of a slice, 1 or more. */
+  public OvertakingPolicy(
+      LockStateMachine machine,
+      long pauseMillis,
+      ToLongFunction<RequestRef> untilTimeout,
+      int sliceWaitsMax) {
+    this.sliceWaitsMax = sliceWaitsMax;
     this.machine = machine;
     this.pauseMillis = Math.min(pauseMillis, Command.WAIT_MILLIS_MAX);
     this.untilTimeout = untilTimeout;
@@ -123,7 +134,7 @@ public final class OvertakingPolicy {
   /** The next multi-locks of the pass. Drops the turns of those between them that have ended. */
   private List<Wait> nextSlice() {
     List<Wait> slice = new ArrayList<>();
-    for (int left = SLICE_WAITS_MAX; left > 0; left--) {
+    for (int left = sliceWaitsMax; left > 0; left--) {
       long known = Objects.requireNonNullElse(turns.higherKey(passedUpTo), NEVER);
       Map.Entry<Long, Wait> waiting = machine.multiLocks().higherEntry(passedUpTo);
       if (waiting != null && waiting.getKey() <= known) {

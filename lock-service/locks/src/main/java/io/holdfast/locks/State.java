@@ -50,6 +50,9 @@ final class State {
 
   LimitsInForce limits = LimitsInForce.DEFAULTS;
 
+  /** See {@link MachineSizes#stateBytesMax}. */
+  long bytesCeiling = Limit.STATE_BYTES.max();
+
   /** The {@link Command.Activate feature level} in force. */
   int level;
 
@@ -142,8 +145,7 @@ final class State {
     long before = session.answers.bytes();
     Predicate<HoldRef> isHeld = retains() ? heldBy(session) : null;
     session.answers.put(request, answer, limits, isHeld);
-    if (!evictsResponses()
-        && bytes + session.answers.bytes() - before > limits.get(Limit.STATE_BYTES)) {
+    if (!evictsResponses() && bytes + session.answers.bytes() - before > bytesMax()) {
       session.answers.shrink(before, isHeld);
     }
     weighMemory(session, session.answers.bytes() - before);
@@ -151,6 +153,10 @@ final class State {
 
   boolean evictsResponses() {
     return Feature.RESPONSE_EVICTION.isIn(level);
+  }
+
+  long bytesMax() {
+    return Math.min(bytesCeiling, limits.get(Limit.STATE_BYTES));
   }
 
   /** The size of the whole state. */
@@ -170,7 +176,7 @@ final class State {
 
   /** Brings the state back to its limit, with work in proportion to what a command has added. */
   void evictResponses(long addedBytes) {
-    long max = limits.get(Limit.STATE_BYTES);
+    long max = bytesMax();
     long left = EXTRA_EVICTIONS + Math.max(0, addedBytes) / Weight.ofForgottenKeys(1);
     for (; totalBytes() > max && left > 0 && evictsResponses(); left--) {
       SessionRecord victim = responses.victim(max);
@@ -189,7 +195,7 @@ final class State {
    * these minimums can take the state to twice its limit.
    */
   CommandResult.@Nullable LimitExceeded refusalOfMoreMinimums() {
-    long max = limits.get(Limit.STATE_BYTES);
+    long max = bytesMax();
     return evictsResponses()
             && totalBytes() - responses.spareBytes() > 2 * max
             && chargedBytes() <= max
@@ -239,7 +245,8 @@ final class State {
   }
 
   CommandResult.LimitExceeded refusal(Limit limit, long value) {
-    return new CommandResult.LimitExceeded(limit.field(), value, limits.get(limit));
+    long max = limit == Limit.STATE_BYTES ? bytesMax() : limits.get(limit);
+    return new CommandResult.LimitExceeded(limit.field(), value, max);
   }
 
   /** The answer to a command of a session that does not live. */

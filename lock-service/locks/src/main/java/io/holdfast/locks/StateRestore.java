@@ -19,10 +19,8 @@ final class StateRestore implements Restore {
   /** Bytes before a frame's fields at most: its type, and its length as a number. */
   private static final int PREFIX_BYTES_MAX = 1 + 5;
 
-  /** Records that one call of {@link #prepare} links or checks. */
-  private static final int SLICE_RECORDS_MAX = 2_000;
-
   private StateBuilder builder = new StateBuilder(true);
+  private final int sliceRecordsMax;
   private final Consumer<State> putInForce;
   private final CRC32C crc = new CRC32C();
   private byte[] pending = new byte[4_096];
@@ -33,7 +31,8 @@ final class StateRestore implements Restore {
   private boolean finished;
   private @Nullable RuntimeException failure;
 
-  StateRestore(Consumer<State> putInForce) {
+  StateRestore(int sliceRecordsMax, Consumer<State> putInForce) {
+    this.sliceRecordsMax = sliceRecordsMax;
     this.putInForce = putInForce;
   }
 
@@ -60,7 +59,7 @@ final class StateRestore implements Restore {
   @Override
   public boolean prepare() {
     try {
-      return failure != null || !ended || builder.complete(SLICE_RECORDS_MAX);
+      return failure != null || !ended || builder.complete(sliceRecordsMax);
     } catch (IllegalArgumentException inconsistent) {
       failure = inconsistent;
       return true;

@@ -15,7 +15,6 @@ import java.util.function.Consumer;
  * arrival. It is proposed alone if its time is over or its lock became free.
  */
 final class DeferredAcquires {
-  private static final int DEFERRED_MAX = 1_024;
 
   private final PeerContext context;
   private final BatchWindow<Deferred> deferred;
@@ -31,7 +30,10 @@ final class DeferredAcquires {
   DeferredAcquires(PeerContext context) {
     this.context = context;
     this.deferred =
-        new BatchWindow<>(context, context.settings().batching().acquireMicros(), DEFERRED_MAX);
+        new BatchWindow<>(
+            context,
+            context.settings().batching().acquireMicros(),
+            context.sizeOf(Batch.DEFERRED_ACQUIRES));
   }
 
   /** Defers a request whose lock is taken and that would wait for it; says whether it did. */

@@ -209,12 +209,13 @@ final class Forwarder {
     int bytes(T item);
   }
 
-  private static <T> void split(List<T> items, Size<T> size, Consumer<List<T>> sender) {
+  private <T> void split(List<T> items, Size<T> size, Consumer<List<T>> sender) {
     int from = 0;
     long bytes = 0;
     for (int at = 0; at < items.size(); at++) {
       int itemBytes = size.bytes(items.get(at));
-      boolean full = at - from >= ForwardCodec.ITEMS_MAX || bytes + itemBytes > FRAME_BYTES_TARGET;
+      boolean full =
+          at - from >= context.sizeOf(Batch.FORWARDED) || bytes + itemBytes > FRAME_BYTES_TARGET;
       if (at > from && full) {
         sender.accept(items.subList(from, at));
         from = at;

@@ -15,16 +15,15 @@ import java.util.List;
  * a new leader reports what the old one did.
  */
 final class JobSweep {
-  static final int SLICE_JOBS_MAX = 500;
 
   private final List<Tally> tallies =
       Arrays.stream(JobState.values()).filter(JobState::isTrouble).map(Tally::new).toList();
   private String after = "";
 
   /** Judges the next slice, and returns whether it was the last. */
-  boolean advance(LockStateMachine machine, long wallMillis) {
+  boolean advance(LockStateMachine machine, long wallMillis, int jobsMax) {
     Iterator<JobHandle> jobs = machine.jobHandles("", after);
-    for (int left = SLICE_JOBS_MAX; left > 0 && jobs.hasNext(); left--) {
+    for (int left = jobsMax; left > 0 && jobs.hasNext(); left--) {
       JobHealth job = jobs.next().health(wallMillis);
       after = job.lock().value();
       if (job.state().isTrouble()) {

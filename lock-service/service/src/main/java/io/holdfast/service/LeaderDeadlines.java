@@ -19,26 +19,14 @@ import java.util.function.Consumer;
  * holds with a longest time, and the overtaking of multi-locks. Only the log decides.
  */
 final class LeaderDeadlines {
-  /** Sessions in one expiry command. */
-  static final int EXPIRY_BATCH = 1_000;
-
-  /**
-   * Sessions, holds and waits that one expiry command ends, unless one session alone has more: some
-   * milliseconds of work, so that no peer's loop stops for long when a client with many locks dies.
-   */
-  static final int EXPIRY_ENDS_MAX = 2_000;
-
-  /** The most expiry commands at a time. */
-  private static final int EXPIRIES_UNDER_WAY_MAX = 4;
-
-  /** The most withdrawals of waits at a time. */
-  private static final int TIMEOUTS_UNDER_WAY_MAX = 1_000;
 
   private final PeerContext context;
   private final SessionClock clock;
   private final Proposer proposer;
   private final Timers timers;
   private final OvertakingPolicy overtaking;
+  private final int expiriesMax;
+  private final int timeoutsMax;
   private int overtakesUnderWay;
   private int endsUnderWay;
   private int expiriesUnderWay;
@@ -59,11 +47,14 @@ final class LeaderDeadlines {
     this.clock = clock;
     this.proposer = proposer;
     this.timers = timers;
+    this.expiriesMax = context.sizeOf(Batch.EXPIRIES_IN_FLIGHT);
+    this.timeoutsMax = context.sizeOf(Batch.TIMEOUTS_IN_FLIGHT);
     this.overtaking =
         new OvertakingPolicy(
             context.machine(),
             context.settings().times().overtakePauseMillis(),
-            timers.waits()::untilEndNanos);
+            timers.waits()::untilEndNanos,
+            context.sizeOf(Batch.MULTI_LOCKS_FOLLOWED));
   }
 
   void lead() {
@@ -93,7 +84,7 @@ final class LeaderDeadlines {
   /** Judges everything, to be called when all that had arrived was taken. */
   void endTurn() {
     paused = paused && pausedUntilNanos - context.nowNanos() > 0;
-    while (expiriesUnderWay < EXPIRIES_UNDER_WAY_MAX && !paused) {
+    while (expiriesUnderWay < expiriesMax && !paused) {
       List<Long> due = takeDue();
       if (due.isEmpty()) {
         break;
@@ -104,7 +95,7 @@ final class LeaderDeadlines {
     if (!paused && overtakesUnderWay == 0) {
       overtaking.takeDue(context.nowNanos()).forEach(this::overtake);
     }
-    timers.waits().takeDue(TIMEOUTS_UNDER_WAY_MAX - timeoutsUnderWay).forEach(this::endWait);
+    timers.waits().takeDue(timeoutsMax - timeoutsUnderWay).forEach(this::endWait);
     endHolds(timers.holds(), Feature.RECORDED_TIMERS.isIn(context.machine().level()));
     endHolds(timers.kept(), false);
     if (!paused) {
@@ -115,7 +106,8 @@ final class LeaderDeadlines {
   private List<Long> takeDue() {
     List<Long> due = new ArrayList<>();
     long ends = 0;
-    while (due.size() < EXPIRY_BATCH && ends < EXPIRY_ENDS_MAX) {
+    while (due.size() < context.sizeOf(Batch.SESSIONS_EXPIRED)
+        && ends < context.sizeOf(Batch.EXPIRY_ENDS)) {
       List<Long> next = clock.takeDue(1);
       if (next.isEmpty()) {
         break;
@@ -131,8 +123,7 @@ final class LeaderDeadlines {
   }
 
   long untilNextWakeNanos() {
-    long untilExpiry =
-        expiriesUnderWay < EXPIRIES_UNDER_WAY_MAX ? clock.untilNextWakeNanos() : Long.MAX_VALUE;
+    long untilExpiry = expiriesUnderWay < expiriesMax ? clock.untilNextWakeNanos() : Long.MAX_VALUE;
     untilExpiry = Math.min(untilExpiry, timers.untilRecordNanos());
     if (overtakesUnderWay == 0) {
       untilExpiry = Math.min(untilExpiry, overtaking.untilDueNanos(context.nowNanos()));
@@ -141,11 +132,9 @@ final class LeaderDeadlines {
       untilExpiry = Math.max(untilExpiry, pausedUntilNanos - context.nowNanos());
     }
     long untilTimeout =
-        timeoutsUnderWay < TIMEOUTS_UNDER_WAY_MAX
-            ? timers.waits().untilNextWakeNanos()
-            : Long.MAX_VALUE;
+        timeoutsUnderWay < timeoutsMax ? timers.waits().untilNextWakeNanos() : Long.MAX_VALUE;
     long untilHoldsEnd =
-        endsUnderWay < EXPIRIES_UNDER_WAY_MAX
+        endsUnderWay < expiriesMax
             ? Math.min(timers.holds().untilNextWakeNanos(), timers.kept().untilNextWakeNanos())
             : Long.MAX_VALUE;
     return Math.min(untilHoldsEnd, Math.min(untilExpiry, untilTimeout));
@@ -198,8 +187,8 @@ final class LeaderDeadlines {
   }
 
   private void endHolds(Countdowns<HoldRef> holds, boolean sparesKept) {
-    while (endsUnderWay < EXPIRIES_UNDER_WAY_MAX) {
-      List<HoldRef> due = holds.takeDue(Command.EndHolds.HOLDS_MAX);
+    while (endsUnderWay < expiriesMax) {
+      List<HoldRef> due = holds.takeDue(context.sizeOf(Batch.HOLDS_ENDED));
       if (due.isEmpty()) {
         break;
       }

@@ -34,10 +34,7 @@ import java.util.function.Consumer;
  * majority.
  */
 final class LeaderRequests {
-  private static final int SESSIONS_PAGE = 1_000;
   private static final long ALL_WATCHED = Long.MAX_VALUE;
-
-  private static final int KEEP_ALIVES_MAX = 1_024;
 
   private final PeerContext context;
   private final CallSink sink;
@@ -72,10 +69,15 @@ final class LeaderRequests {
     this.lockTimes = new LockTimes(context);
     this.keepAlives =
         new BatchWindow<>(
-            context, context.settings().batching().keepAliveMicros(), KEEP_ALIVES_MAX);
+            context,
+            context.settings().batching().keepAliveMicros(),
+            context.sizeOf(Batch.KEEP_ALIVES));
     this.members = new MembershipRequests(context, sink, this::confirmed);
     this.shares = new StateShares(context, sink);
-    this.clock = new SessionClock(context.settings().times().attendedStepNanos());
+    this.clock =
+        new SessionClock(
+            context.settings().times().attendedStepNanos(),
+            context.sizeOf(Batch.DEADLINES_CORRECTED));
     this.deadlines = new LeaderDeadlines(context, clock, timers, this::proposeOwn);
     this.common = new CommonSettings(context, this::proposeOwn);
   }
@@ -103,9 +105,10 @@ final class LeaderRequests {
   }
 
   private void watchPageAfter(long session) {
-    List<SessionView> page = context.machine().sessions(session, SESSIONS_PAGE);
+    int pageSize = context.sizeOf(Batch.SESSIONS_ADOPTED);
+    List<SessionView> page = context.machine().sessions(session, pageSize);
     page.forEach(this::watchIfNew);
-    watchedUpTo = page.size() < SESSIONS_PAGE ? ALL_WATCHED : page.get(page.size() - 1).id();
+    watchedUpTo = page.size() < pageSize ? ALL_WATCHED : page.get(page.size() - 1).id();
   }
 
   private void watchIfNew(SessionView session) {

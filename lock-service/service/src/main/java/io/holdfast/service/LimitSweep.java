@@ -8,7 +8,6 @@ import io.holdfast.locks.UsageVisitor;
  * Finds the fullest limit and the fullest share, in passes over the sessions. Every peer sweeps.
  */
 final class LimitSweep implements UsageVisitor {
-  private static final int SLICE_SESSIONS_MAX = 500;
 
   private final PeerContext context;
   private Scan scan;
@@ -22,7 +21,7 @@ final class LimitSweep implements UsageVisitor {
 
   /** Looks at the next slice, and publishes the result after the last. */
   void advance(ClientShares waits, ClientShares watches) {
-    if (scan.advance(SLICE_SESSIONS_MAX)) {
+    if (scan.advance(context.sizeOf(Batch.SESSIONS_SWEPT))) {
       context
           .metrics()
           .setFullest(

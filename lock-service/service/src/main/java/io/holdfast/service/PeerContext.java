@@ -29,6 +29,7 @@ final class PeerContext {
   private final PeerServiceSettings settings;
   private final LockStateMachine machine;
   private final RandomGenerator random;
+  private final Batch.Sizes sizes;
   private final PeerBuilds builds = new PeerBuilds(this);
   private final PeerMetrics metrics = new PeerMetrics();
   private final AppliedTimes appliedTimes = new AppliedTimes();
@@ -47,6 +48,16 @@ final class PeerContext {
 
   PeerContext(
       PeerId self, PeerServiceSettings settings, LockStateMachine machine, RandomGenerator random) {
+    this(self, settings, machine, random, Batch.Sizes.DEFAULT);
+  }
+
+  PeerContext(
+      PeerId self,
+      PeerServiceSettings settings,
+      LockStateMachine machine,
+      RandomGenerator random,
+      Batch.Sizes sizes) {
+    this.sizes = sizes;
     this.self = self;
     this.settings = settings;
     this.machine = machine;
@@ -70,6 +81,10 @@ final class PeerContext {
 
   PeerServiceSettings settings() {
     return settings;
+  }
+
+  int sizeOf(Batch batch) {
+    return sizes.of(batch);
   }
 
   LockStateMachine machine() {
@@ -166,7 +181,7 @@ final class PeerContext {
           oldest.isPresent() ? millisSince(oldest.getAsLong()) : 0);
       metrics.setStall(ready ? longStall() : null);
     }
-    if (jobSweep != null && jobSweep.advance(machine, wallMillis())) {
+    if (jobSweep != null && jobSweep.advance(machine, wallMillis(), sizeOf(Batch.JOBS_SWEPT))) {
       metrics.setJobTrouble(jobSweep.found());
       jobSweep = null;
     }

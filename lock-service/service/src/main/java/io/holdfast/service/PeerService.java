@@ -85,11 +85,25 @@ public final class PeerService implements EventLoop {
    */
   public PeerService(
       PeerId self, PeerServiceSettings settings, LockStateMachine machine, RandomGenerator random) {
-    this.context = new PeerContext(self, settings, machine, random);
+    this(new PeerContext(self, settings, machine, random));
+  }
+
+  /** The same with smaller batches, which a simulated load can fill. */
+  public PeerService(
+      PeerId self,
+      PeerServiceSettings settings,
+      LockStateMachine machine,
+      RandomGenerator random,
+      Batch.Sizes sizes) {
+    this(new PeerContext(self, settings, machine, random, sizes));
+  }
+
+  private PeerService(PeerContext context) {
+    this.context = context;
     this.timers = new Timers(context);
     Replies replies = new Replies(context, timers.kept());
     this.calls = new PendingCalls(context, turns, replies, this::route, this::replied);
-    this.queries = new Queries(machine, replies, context::wallMillis);
+    this.queries = new Queries(context.machine(), replies, context::wallMillis);
     this.leaderRequests = new LeaderRequests(context, calls, queries, replies, timers);
     this.forwarder = new Forwarder(context, calls, this::takeInTurn);
     this.calls.bind(forwarder);

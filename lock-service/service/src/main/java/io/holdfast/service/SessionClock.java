@@ -28,10 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A sign of life costs O(1): the queue is corrected only when the old deadline comes up.
  */
 final class SessionClock {
-  /** Deadlines of renewed sessions that one turn corrects; many can come up together. */
-  private static final int CORRECTIONS_PER_TURN_MAX = 1_000;
 
   private final long stepMaxNanos;
+  private final int correctionsPerTurnMax;
   private final Map<Long, Watched> sessions = new LinkedHashMap<>();
   private final DeadlineQueue<Long> queue = new DeadlineQueue<>();
   private List<Watched> toCredit = new ArrayList<>();
@@ -46,11 +45,12 @@ final class SessionClock {
    * @param stepMaxNanos the most that one turn may add to a session's silence; the owner takes a
    *     turn at least twice in that time
    */
-  SessionClock(long stepMaxNanos) {
+  SessionClock(long stepMaxNanos, int correctionsPerTurnMax) {
     if (stepMaxNanos < 2) {
       throw new IllegalArgumentException("stepMaxNanos " + stepMaxNanos + " must be 2 or more");
     }
     this.stepMaxNanos = stepMaxNanos;
+    this.correctionsPerTurnMax = correctionsPerTurnMax;
   }
 
   /**
@@ -144,7 +144,7 @@ final class SessionClock {
   /** Hands out sessions that were silent for their TTL; they are not live from here on. */
   List<Long> takeDue(int countMax) {
     List<Long> due = new ArrayList<>();
-    while (due.size() < countMax && corrections < CORRECTIONS_PER_TURN_MAX) {
+    while (due.size() < countMax && corrections < correctionsPerTurnMax) {
       Long session = queue.pollDue(judgedNanos);
       if (session == null) {
         break;

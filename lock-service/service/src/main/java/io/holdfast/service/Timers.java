@@ -27,8 +27,6 @@ final class Timers {
   /** The time between two records, and the age of a timer at which they begin. */
   static final long RECORD_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private static final int SLICE_RECORDS_MAX = 1_000;
-
   private final PeerContext context;
   private final Countdowns<HoldRef> holds;
   private final Countdowns<HoldRef> kept;
@@ -133,7 +131,7 @@ final class Timers {
       List.of(holds, kept, waits).forEach(Countdowns::beginReplacement);
       reading = context.machine().scanTimers(this::adoptHold, this::adoptWait);
     }
-    if (reading != null && reading.advance(SLICE_RECORDS_MAX)) {
+    if (reading != null && reading.advance(context.sizeOf(Batch.TIMERS_READ))) {
       reading = null;
       List.of(holds, kept, waits).forEach(Countdowns::endReplacement);
     }

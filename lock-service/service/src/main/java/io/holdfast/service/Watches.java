@@ -28,16 +28,14 @@ import org.jspecify.annotations.Nullable;
  * client hold up neither the requests nor the watches of others.
  */
 final class Watches {
-  /** To look at a watch or at an event for it costs 1. All of a turn takes about 0.1 ms. */
-  private static final int TURN_COST_MAX = 1_024;
 
-  /** After a turn that cost so much, watches wait for a moment. */
+  /** After a turn that used all its {@link Batch#WATCH_STEPS}, watches wait for a moment. */
   static final long REST_NANOS = 1_000_000;
 
   private static final int COST_OF_SENDING = 8;
 
-  /** The least that a client may cost in its turn. */
-  private static final int SHARE_MIN = 256;
+  /** Each client may use this part of a turn's steps, however many clients there are. */
+  private static final int CLIENTS_PER_TURN = 4;
 
   private final PeerContext context;
   private final BiConsumer<ClientChannel, Event> pusher;
@@ -243,8 +241,8 @@ final class Watches {
       return;
     }
     behind = false;
-    int left = TURN_COST_MAX;
-    int share = Math.max(SHARE_MIN, left / Math.max(1, turns.size()));
+    int left = context.sizeOf(Batch.WATCH_STEPS);
+    int share = Math.max(1, left / Math.min(CLIENTS_PER_TURN, Math.max(1, turns.size())));
     for (int i = turns.size(); i > 0 && !behind; i--) {
       Client client = turns.remove();
       left -= serve(client, share);

@@ -123,7 +123,7 @@ class PeerServiceEdgesTest {
     ServicePeer leader = cluster.settledLeader();
     ServiceCluster.Client client = cluster.client(leader);
     int sessions = 10;
-    int locksEach = LeaderDeadlines.EXPIRY_ENDS_MAX / 4;
+    int locksEach = Batch.EXPIRY_ENDS.defaultSize() / 4;
     List<Long> opened = new ArrayList<>();
     for (int i = 0; i < sessions; i++) {
       long session = client.openSession("s" + i, 5_000);

@@ -179,7 +179,9 @@ class PeriodServiceTest {
   @Test
   void everyPeerCountsTheTroubleOfSeveralSlicesAndNamesTheFirstJobs() {
     List<String> jobs =
-        IntStream.rangeClosed(0, JobSweep.SLICE_JOBS_MAX).mapToObj("job-%04d"::formatted).toList();
+        IntStream.rangeClosed(0, Batch.JOBS_SWEPT.defaultSize())
+            .mapToObj("job-%04d"::formatted)
+            .toList();
     run("healthy", TODAY);
     jobs.forEach(job -> run(job, TODAY - 2 * DAY));
 

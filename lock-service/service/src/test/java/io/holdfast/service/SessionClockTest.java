@@ -13,7 +13,8 @@ class SessionClockTest {
   private static final long MILLI = 1_000_000L;
   private static final long STEP_MAX = 100 * MILLI;
 
-  private final SessionClock clock = new SessionClock(STEP_MAX);
+  private final SessionClock clock =
+      new SessionClock(STEP_MAX, Batch.DEADLINES_CORRECTED.defaultSize());
   private long now = -5_000 * MILLI;
 
   @Test
@@ -168,7 +169,7 @@ class SessionClockTest {
 
   /** Signs of life are sent at a random moment of the turn in which they are taken. */
   private static void randomSchedule(Random random) {
-    SessionClock clock = new SessionClock(STEP_MAX);
+    SessionClock clock = new SessionClock(STEP_MAX, Batch.DEADLINES_CORRECTED.defaultSize());
     Map<Long, Long> lastSent = new HashMap<>();
     Map<Long, Long> ttls = new HashMap<>();
     int expired = 0;

@@ -29,7 +29,7 @@ final class RequestSequence {
   RequestSequence(ClientRuntime runtime, Link link, Consumer<CallFailure> sessionLost) {
     this.runtime = runtime;
     this.link = link;
-    this.window = new RequestWindow(link);
+    this.window = new RequestWindow(link, runtime.windows().requests());
     this.sessionLost = sessionLost;
   }
 

@@ -6,22 +6,23 @@ import java.util.TreeMap;
 
 /**
  * A sliding window over the numbers of a session. The service evicts a response once it has {@link
- * #SIZE} responses to higher numbers, and a retry could then not learn its outcome. So a request is
+ * #size} responses to higher numbers, and a retry could then not learn its outcome. So a request is
  * held back while it is that far ahead of the lowest unanswered one.
  */
 final class RequestWindow {
-  private static final int SIZE = 1_024;
 
   private final Link link;
+  private final int size;
   private final NavigableMap<Long, Call> unanswered = new TreeMap<>();
 
-  RequestWindow(Link link) {
+  RequestWindow(Link link, int size) {
     this.link = link;
+    this.size = size;
   }
 
   void add(long number, Call call) {
     unanswered.put(number, call);
-    call.heldBack = number >= unanswered.firstKey() + SIZE;
+    call.heldBack = number >= unanswered.firstKey() + size;
   }
 
   /** The request is answered or given up. Sends those that only it has held back. */
@@ -29,8 +30,8 @@ final class RequestWindow {
     if (unanswered.remove(number) != null
         && !unanswered.isEmpty()
         && number < unanswered.firstKey()
-        && unanswered.lastKey() >= number + SIZE) {
-      List.copyOf(unanswered.subMap(number + SIZE, unanswered.firstKey() + SIZE).values())
+        && unanswered.lastKey() >= number + size) {
+      List.copyOf(unanswered.subMap(number + size, unanswered.firstKey() + size).values())
           .forEach(link::sendHeldBack);
     }
   }

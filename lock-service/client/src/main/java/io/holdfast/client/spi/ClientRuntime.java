@@ -53,8 +53,24 @@ public interface ClientRuntime {
    */
   default void onFailure(FailureHandler handler) {}
 
+  /** The sizes of the client's windows; the same at every call. Any thread. */
+  default Windows windows() {
+    return Windows.DEFAULT;
+  }
+
   /** The client is closed: releases threads and other resources. Any thread. */
   void close();
+
+  /**
+   * Only a simulator changes these, so that a small load fills them. Both are 1 or more.
+   *
+   * @param requests how far a session's request numbers may run ahead of the lowest unanswered one;
+   *     at most the number of responses that the service remembers
+   * @param watchEvents how many events may wait for a watch's listener before the watch pauses
+   */
+  record Windows(int requests, int watchEvents) {
+    public static final Windows DEFAULT = new Windows(1_024, 1_024);
+  }
 
   /** Deals with a task that threw. */
   interface FailureHandler {
