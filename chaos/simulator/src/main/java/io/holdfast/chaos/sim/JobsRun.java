@@ -31,7 +31,10 @@ import java.util.stream.LongStream;
 final class JobsRun {
   private static final long MILLI = 1_000_000;
   private static final long BOOTSTRAP_MILLIS_MAX = 5_000;
-  private static final long ROUND_MILLIS_MAX = 120_000;
+
+  /** From the end of a round's last fault on. */
+  private static final long ROUND_MILLIS_MAX = 80_000;
+
   private static final long LIST_MILLIS_MAX = 5_000;
   private static final long DAY_MILLIS = 86_400_000;
 
@@ -64,7 +67,7 @@ final class JobsRun {
     world = new SimWorld(seed, options.tracing());
     time = new Stepper(world);
     fleet = Fleet.draw(world.random(), options);
-    cluster = Cluster.withDefaultLimits(world, fleet.plan());
+    cluster = Cluster.withDrawnSizes(world, fleet.plan());
     cluster.clientNetwork().entrance().limitSpeed(fleet.handshakeMillis(), fleet.requestMillis());
     clocks = cluster.wallClocks();
     checks = new FleetChecks(world, cluster, fleet);
@@ -146,8 +149,7 @@ final class JobsRun {
     for (int number = 0; number < round.faults().size(); number++) {
       if (begins(round, FAULT_OPERATION + number)) {
         int operation = ScheduleFilter.operation(round.number(), number);
-        faults.plan(
-            round.faults().get(number), number > 0, world.random().of("job-fault", operation));
+        faults.plan(round.faults().get(number), number > 0, operation);
       }
     }
     long longMillis = JobHosts.LONG_WORK_MILLIS;
@@ -175,13 +177,11 @@ final class JobsRun {
   /** Every start has its answer, and no run is left. A retry delay may go on. */
   private boolean comesToRest() {
     boolean wasFaulty = !faults.areOver();
-    return time.await(
+    return time.isMet(DAY_MILLIS, faults::areOver)
+        && time.await(
             "job-run",
             ROUND_MILLIS_MAX,
-            () ->
-                faults.areOver()
-                    && hosts.isIdle()
-                    && cluster.ledger().open().stream().allMatch(Ledger.Stake::isKept),
+            () -> hosts.isIdle() && cluster.ledger().open().stream().allMatch(Ledger.Stake::isKept),
             () -> "still running: " + hosts.running() + " with " + cluster.ledger().open())
         && (!wasFaulty || everyPeerServes());
   }

@@ -49,7 +49,12 @@ class JobsSeedsTest {
     assertThat(coverage.marks())
         .containsKeys(
             "jobs: bad period before the recent ones",
+            "jobs: deployment during an outage",
+            "jobs: fault of milliseconds",
+            "jobs: fault of minutes",
             "jobs: faults overlap",
+            "jobs: grant to a client of release LEVEL_8",
+            "jobs: grant to a client of release LEVEL_9",
             "jobs: long retry delay passes",
             "jobs: repair refused during a run",
             "jobs: repaired a failed period",
@@ -69,7 +74,10 @@ class JobsSeedsTest {
             "period: retired",
             "period: running job not retired",
             "period: standby out of attempts",
-            "period: unconfirmed grant ended without a release");
+            "period: unconfirmed grant ended without a release",
+            "sizes: full batch of expiries",
+            "sizes: more open requests than the window",
+            "sizes: sessions adopted in slices");
   }
 
   @Test

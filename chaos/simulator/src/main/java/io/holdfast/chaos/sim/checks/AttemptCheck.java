@@ -6,6 +6,7 @@ import io.holdfast.api.RunOutcome;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
+import io.holdfast.chaos.sim.plan.ClientRelease;
 import io.holdfast.chaos.sim.plan.Fleet;
 import io.holdfast.client.Lease;
 import io.holdfast.client.PeriodResult;
@@ -58,10 +59,15 @@ public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
     return Objects.requireNonNull(optionsByOwner.get(stake.asked.name()));
   }
 
+  ClientRelease releaseOf(Ledger.Asked asked) {
+    return periods.startOf(asked).host.release();
+  }
+
   @Override
   public void began(Stake stake, Ledger.Entry entry) {
     if (stake.isHold()) {
       running.add(stake);
+      world.coverage().mark("jobs: grant to a client of release " + releaseOf(stake.asked));
     }
   }
 
@@ -73,19 +79,22 @@ public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
             it ->
                 requireOptions(
                     Objects.requireNonNull(optionsByOwner.get(it.name())),
+                    releaseOf(it),
                     Objects.requireNonNull(it.period())));
     List<Stake> ended = running.stream().filter(it -> it.end != null || it.isKept()).toList();
     running.removeAll(ended);
     ended.stream().filter(it -> !worked.contains(grantOf(it))).forEach(this::requireNoAttempt);
   }
 
-  /** Guarantee 9, whatever the request in the log says about confirming. */
+  /** Guarantee 9. An earlier client has it only for the grants that it confirms. */
   private void requireNoAttempt(Stake hold) {
     RunOutcome outcome = periods.modelOf(hold.lock.value()).outcomeOf(hold.token);
     if (outcome == RunOutcome.GIVEN_BACK) {
       world.coverage().mark("jobs: grant without work uses no attempt");
     } else if (outcome == RunOutcome.LOST && confirming.contains(grantOf(hold))) {
       world.coverage().exempt("job-run: attempt lost during its confirmation");
+    } else if (outcome == RunOutcome.LOST && !hold.needsConfirmation()) {
+      world.coverage().exempt("job-run: attempt used by a grant that an earlier client missed");
     } else {
       world.violate(
           "job-run", "no work began under %s, but it counts as %s".formatted(hold, outcome));
@@ -119,10 +128,15 @@ public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
-  private void requireOptions(Fleet.Job job, PeriodClaim claim) {
-    long delayMillis = claim.terms() == null ? 0 : claim.terms().retryDelayMillis();
-    if (claim.maxAttempts() != job.maxAttempts() || delayMillis != job.retryDelayMillis()) {
-      world.violate("job-run", "a host asks for %s, but the log has %s".formatted(job, claim));
+  private void requireOptions(Fleet.Job job, ClientRelease release, PeriodClaim claim) {
+    PeriodClaim.Terms terms = claim.terms();
+    if (claim.maxAttempts() != job.maxAttempts()
+        || (terms == null ? 0 : terms.retryDelayMillis()) != job.retryDelayMillis()
+        || (terms != null && terms.confirmsStart()) != release.confirms(true)
+        || (terms != null && terms.confirmsEveryStart()) != release.confirms(false)) {
+      world.violate(
+          "job-run",
+          "a host of release %s asks for %s, but the log has %s".formatted(release, job, claim));
     }
   }
 
@@ -134,6 +148,13 @@ public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
   public void sent(ClientNetwork.Exchange exchange) {
     if (exchange.request() instanceof Request.Start start) {
       confirming.add(new Grant(start.lock(), start.token()));
+      ledger
+          .hold(start.lock(), start.token())
+          .filter(hold -> !hold.needsConfirmation())
+          .ifPresent(
+              hold ->
+                  world.violate(
+                      "job-run", hold + " awaits a confirmation that its client never offered"));
     }
   }
 

@@ -83,6 +83,7 @@ public final class Checks {
     }
     cluster.network().watch(quorum);
     TimerPaths.follow(world, cluster, plan);
+    SizeCheck.follow(world, cluster);
     List.of(
             new GrantCheck(world, ledger),
             history,

@@ -66,6 +66,7 @@ public final class FleetChecks {
     repairs = new RepairCheck(world, cluster, periods, reports);
     LoadCheck load = new LoadCheck(world, network, fleet.isBurst());
     cluster.listen(new ReplicaCheck(world, false));
+    SizeCheck.follow(world, cluster);
     List.of(sessions, releases, attempts, repairs, reports).forEach(ledger::listen);
     List.<ClientNetwork.Tap>of(calm, sessions, progress, releases, attempts, load)
         .forEach(network::tap);

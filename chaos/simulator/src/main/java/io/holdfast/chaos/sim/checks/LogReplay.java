@@ -5,6 +5,7 @@ import io.holdfast.api.Event.Revocation;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.api.RequestId;
 import io.holdfast.chaos.sim.checks.LockModel.Lock;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger.Entry;
@@ -63,6 +64,7 @@ final class LogReplay implements ProtocolModel.Choices {
   private @Nullable LockStateMachine machine;
   private @Nullable CommandResult result;
   private long sessionsEnded;
+  private boolean wasFull;
 
   LogReplay(SimWorld world, Cluster cluster, ClockBounds clocks, List<String> locks) {
     this.world = world;
@@ -119,12 +121,43 @@ final class LogReplay implements ProtocolModel.Choices {
     Outcome outcome = run(entry);
     model.handOver();
     model.locks.all().forEach(lock -> compare(lock, entry));
+    if (cluster.sizes().hasSmallState()) {
+      model.sessions.values().stream()
+          .filter(it -> it.living)
+          .forEach(it -> followEvictions(it, after));
+    }
     if (result instanceof CommandResult.SessionsExpired expired) {
       sessionsEnded += expired.sessions().size();
     } else if (result instanceof CommandResult.SessionClosed) {
       sessionsEnded++;
     }
     return outcome;
+  }
+
+  /** The protocol leaves open which responses a full state evicts. */
+  private void followEvictions(SessionModel session, LockStateMachine state) {
+    wasFull |= isNearlyFull(state);
+    for (RequestId id : session.windows()) {
+      if (state.answer(session.id, id).isPresent()) {
+        continue;
+      }
+      // An evicted grant is still replayed until its hold ends.
+      boolean isGrant =
+          session.responsesTo(id).anyMatch(it -> !Responses.grants(it.reply()).isEmpty());
+      if (!(isGrant ? wasFull : isNearlyFull(state))) {
+        world.violate(
+            "retry",
+            "session %d loses its response to %s in a state of %s"
+                .formatted(session.id, id, state.counts()));
+      }
+      world.coverage().mark("sizes: response evicted from a full state");
+      session.evict(id);
+    }
+  }
+
+  /** The last eighth of the limit is for responses. */
+  private static boolean isNearlyFull(LockStateMachine state) {
+    return state.counts().bytes() > state.sizes().stateBytesMax() / 8 * 7;
   }
 
   private @Nullable Outcome run(Entry entry) {
@@ -180,6 +213,9 @@ final class LogReplay implements ProtocolModel.Choices {
       return new Outcome(opening, null, List.of(Responses.exceeded(Limit.METADATA_BYTES)), 0);
     }
     boolean repeated = session != null;
+    if (!repeated && isFull()) {
+      return new Outcome(opening, null, List.of(Responses.exceeded(Limit.STATE_BYTES)), 0);
+    }
     if (session == null) {
       long ttlMillis =
           opening instanceof Request.Acquire it
@@ -272,6 +308,18 @@ final class LogReplay implements ProtocolModel.Choices {
     }
     LockView view = real(lock);
     return view == null ? 0 : view.lastToken() - view.holderCount();
+  }
+
+  @Override
+  public boolean isFull() {
+    return cluster.sizes().hasSmallState()
+        && result instanceof CommandResult.LimitExceeded it
+        && it.field().equals(Limit.STATE_BYTES.field());
+  }
+
+  @Override
+  public boolean mayHaveEvicted() {
+    return wasFull && result instanceof CommandResult.RequestTooOld;
   }
 
   @Override

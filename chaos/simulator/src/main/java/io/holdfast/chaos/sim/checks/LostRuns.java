@@ -5,7 +5,7 @@ import io.holdfast.chaos.sim.cluster.Ledger.Stake;
 import io.holdfast.locks.Command;
 import io.holdfast.raft.sim.SimWorld;
 
-/** An attempt is lost, or its success unrecorded, only by a fault or by an administrator. */
+/** An attempt is lost, or its success unrecorded, only with its session or by an administrator. */
 final class LostRuns {
   private final SimWorld world;
   private final SessionCheck sessions;
@@ -17,12 +17,16 @@ final class LostRuns {
     this.causes = causes;
   }
 
-  /** Whether an administrator has ended the hold, or a fault has met its grant or its session. */
+  /**
+   * Whether an administrator has ended the hold, or a fault has cost its session. A fault that the
+   * session has survived is no cause.
+   */
   boolean hasCause(JobStart start, Stake hold) {
     long session = hold.session.id();
     return (hold.end != null && hold.end.command() instanceof Command.ForceRelease)
         || sessions.isClosedByAdministrator(session)
-        || causes.explain(start.host, Math.min(hold.beganNanos, sessions.renewedNanos(session)));
+        || (sessions.isLost(session, start.host)
+            && causes.explain(start.host, sessions.renewedNanos(session)));
   }
 
   /** The log has ended an attempt that counts, without a release. */
@@ -36,7 +40,7 @@ final class LostRuns {
     } else {
       world.violate(
           "period",
-          "%s loses its attempt by %s without a fault; its work %s"
+          "%s loses its attempt by %s without a fault that ended its session; its work %s"
               .formatted(
                   start, end.command(), worked ? "reported " + start.reported : "never began"));
     }

@@ -83,7 +83,7 @@ public final class PeriodCheck {
     log.restoredFrom(backup);
   }
 
-  private JobStart startOf(Asked asked) {
+  JobStart startOf(Asked asked) {
     return Objects.requireNonNull(byOwner.get(asked.name()), asked.name());
   }
 
@@ -248,6 +248,7 @@ public final class PeriodCheck {
 
   private boolean mayBeLost(JobStart start, Stake hold) {
     return start.mayHaveReachedMaximum(hold)
+        || mayBeRefused(start, hold)
         || ((hold.end != null || mayGiveUp(start, hold)) && losses.hasCause(start, hold));
   }
 
@@ -257,20 +258,26 @@ public final class PeriodCheck {
   private boolean mayBeUnknown(JobStart start, Stake hold, Throwable failure) {
     return start.host.isClosed()
         || lostItsResponse(failure)
+        || mayBeRefused(start, hold)
         || (mayGiveUp(start, hold) && losses.hasCause(start, hold));
   }
 
   /** The exception has its own code, and keeps the field of {@code request-too-old}. */
   private boolean lostItsResponse(Throwable failure) {
-    return cluster.tenancy().limits().containsKey(Limit.CACHED_ANSWERS)
+    return (cluster.sizes().windows().requests() > cluster.tenancy().limit(Limit.CACHED_ANSWERS)
+            || cluster.sizes().hasSmallState())
         && failure instanceof HoldfastException unknown
         && unknown.field().orElse("").equals("requestId")
         && unknown.value().isPresent();
   }
 
-  /** Only the end of the session or a refusal ends the retries of a success. */
+  private boolean mayBeRefused(JobStart start, Stake hold) {
+    return start.wasRefusedAccess() && causes.explain(start.host, hold.beganNanos);
+  }
+
+  /** Besides a refusal, only the end of the session ends the retries of a success. */
   private boolean mayGiveUp(JobStart start, Stake hold) {
-    return sessions.mayBeGivenUp(hold.session.id(), start.host) || start.wasRefusedAccess();
+    return sessions.mayBeGivenUp(hold.session.id(), start.host);
   }
 
   boolean isUnwanted(Stake stake) {

@@ -43,6 +43,12 @@ final class ProtocolModel {
 
     /** Whether it found no idle lock to evict for a new one. */
     boolean hasNoRoom();
+
+    /** Whether it found too few free bytes in the state for what the request adds. */
+    boolean isFull();
+
+    /** Whether it refused the request's id, in a state that evicts responses for lack of bytes. */
+    boolean mayHaveEvicted();
   }
 
   final LockModel locks;
@@ -87,6 +93,9 @@ final class ProtocolModel {
       return cancel(session, id);
     }
     session.acknowledge(Responses.acknowledgedBy(request));
+    if (choices.mayHaveEvicted()) {
+      session.evictGrantAbove(id);
+    }
     Ask wait = waitOf(session.id, id).orElse(null);
     if (wait != null) {
       return List.of(Responses.isSame(wait.request(), request) ? queued(wait) : Responses.INVALID);
@@ -160,6 +169,9 @@ final class ProtocolModel {
     if (isOver(Limit.VALUE_BYTES, publish.value().length())) {
       return exceeded(Limit.VALUE_BYTES);
     }
+    if (choices.isFull()) {
+      return exceeded(Limit.STATE_BYTES);
+    }
     locks.get(publish.lock()).value = publish.value();
     return new Reply.Published(publish.lock());
   }
@@ -230,6 +242,9 @@ final class ProtocolModel {
     holds += others.stream().mapToInt(it -> it.names().size()).sum();
     if (isOver(Limit.HOLDS_PER_SESSION, holds)) {
       return exceeded(Limit.HOLDS_PER_SESSION);
+    }
+    if (choices.isFull()) {
+      return exceeded(Limit.STATE_BYTES);
     }
     boolean needsRoom = locks.of(ask).stream().anyMatch(it -> !it.exists);
     return needsRoom && choices.hasNoRoom() ? exceeded(Limit.LOCKS) : null;
@@ -336,6 +351,9 @@ final class ProtocolModel {
     if (!lock.exists) {
       if (choices.hasNoRoom()) {
         return exceeded(Limit.LOCKS);
+      }
+      if (choices.isFull()) {
+        return exceeded(Limit.STATE_BYTES);
       }
       create(lock, limit);
     }

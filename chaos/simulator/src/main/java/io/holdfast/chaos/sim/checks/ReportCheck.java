@@ -15,6 +15,7 @@ import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.DirectClient;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
+import io.holdfast.chaos.sim.plan.ClientRelease;
 import io.holdfast.chaos.sim.plan.Fleet;
 import io.holdfast.chaos.sim.plan.JobCalendar;
 import io.holdfast.locks.Command;
@@ -52,7 +53,7 @@ public final class ReportCheck implements Ledger.Listener {
   private final AttemptCheck attempts;
   private final Map<Span, Long> counts = new HashMap<>();
 
-  /** The runs whose release had an outcome. */
+  /** The runs whose release had an outcome and an exit code. */
   private final Set<Grant> reported = new HashSet<>();
 
   private long changedIndex;
@@ -77,7 +78,8 @@ public final class ReportCheck implements Ledger.Listener {
   public void applied(Ledger.Entry entry) {
     if (entry.command() instanceof Command.Release release
         && release.outcome() != null
-        && entry.result() instanceof CommandResult.Released) {
+        && entry.result() instanceof CommandResult.Released
+        && hasExitCodes(release)) {
       reported.add(new Grant(release.lock().value(), release.token().value()));
     }
     if (entry.result() instanceof CommandResult.JobRepaired
@@ -85,6 +87,15 @@ public final class ReportCheck implements Ledger.Listener {
         || entry.result() instanceof CommandResult.JobsRetired) {
       changedAt(entry.index(), true);
     }
+  }
+
+  private boolean hasExitCodes(Command.Release release) {
+    return cluster
+        .ledger()
+        .hold(release.lock().value(), release.token().value())
+        .filter(hold -> hold.asked.period() != null)
+        .filter(hold -> attempts.releaseOf(hold.asked) != ClientRelease.LEVEL_8)
+        .isPresent();
   }
 
   private void changedAt(long index, boolean looks) {

@@ -117,6 +117,12 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
     return life != null && life.leftNanos() <= 0;
   }
 
+  /** Whether the session has expired, in the log or for its client. One that was closed has not. */
+  boolean isLost(long session, ClientHost host) {
+    Life life = lives.get(session);
+    return mayBeGivenUp(session, host) && (life == null || !life.closed);
+  }
+
   /** Whether its client has a cause to give the session up. */
   boolean mayBeGivenUp(long session, ClientHost host) {
     Life life = lives.get(session);

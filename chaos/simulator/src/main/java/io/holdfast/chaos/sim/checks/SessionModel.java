@@ -98,6 +98,32 @@ final class SessionModel {
     numbers.headSet(below).clear();
   }
 
+  /** The ids whose responses are in a window. */
+  List<RequestId> windows() {
+    return Stream.of(numbers.stream().map(RequestId::of), texts.stream(), generated.stream())
+        .<RequestId>flatMap(ids -> ids)
+        .toList();
+  }
+
+  /** A full state has evicted this response early. The lower numbers go with a number. */
+  void evict(RequestId id) {
+    if (id instanceof RequestId.Sequence it) {
+      evictedBelow = Math.max(evictedBelow, it.number() + 1);
+      numbers.headSet(evictedBelow).clear();
+    }
+    texts.remove(id);
+    generated.remove(id);
+  }
+
+  /** The eviction of a grant whose hold lasts shows only when a lower number is refused. */
+  void evictGrantAbove(RequestId refused) {
+    Long next = refused instanceof RequestId.Sequence it ? numbers.higher(it.number()) : null;
+    Stored response = next == null ? null : stored.get(RequestId.of(next));
+    if (response != null && !isOld(refused) && !Responses.grants(response.reply()).isEmpty()) {
+      evict(Objects.requireNonNull(response.request().requestId()));
+    }
+  }
+
   boolean isAcknowledged(RequestId id) {
     return id instanceof RequestId.Sequence it && it.number() < acknowledgedBelow;
   }

@@ -2,6 +2,7 @@ package io.holdfast.chaos.sim.checks;
 
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.MachineSizes;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.raft.spi.StateMachine;
@@ -24,14 +25,15 @@ final class SnapshotCheck {
   private long periods;
 
   private static final class Period {
-    private final LockStateMachine copy = new LockStateMachine();
+    private final LockStateMachine copy;
     private final long index;
     private final byte[] snapshot;
     private final StateMachine.SnapshotView open;
     private final ByteArrayOutputStream read = new ByteArrayOutputStream();
     private int commands;
 
-    private Period(long index, byte[] snapshot) {
+    private Period(long index, byte[] snapshot, MachineSizes sizes) {
+      this.copy = new LockStateMachine(sizes);
       this.index = index;
       this.snapshot = snapshot;
       StateMachine.Restore restore = copy.beginRestore();
@@ -68,7 +70,7 @@ final class SnapshotCheck {
     if (current != null) {
       end(current, id, snapshot);
     }
-    Period next = new Period(id.index(), snapshot);
+    Period next = new Period(id.index(), snapshot, original.sizes());
     period = next;
     periods++;
     if (!next.copy.counts().equals(original.counts())) {

@@ -12,6 +12,7 @@ import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.WallClocks;
+import io.holdfast.chaos.sim.plan.ClientRelease;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Jobs;
 import io.holdfast.chaos.sim.plan.Plan;
@@ -130,7 +131,9 @@ public final class Clients {
             Duration.ofMillis(plan.client().ttlMillis()),
             Duration.ofMillis(plan.client().requestTimeoutMillis()),
             clock,
-            wallClocks.aheadOfClient(number)),
+            wallClocks.aheadOfClient(number),
+            cluster.sizes().windows(),
+            ClientRelease.CURRENT),
         random,
         new Marks(number));
   }

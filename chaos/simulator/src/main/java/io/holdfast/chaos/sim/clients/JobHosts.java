@@ -152,7 +152,9 @@ public final class JobHosts implements ClientNetwork.Tap {
                   Duration.ofMillis(fleet.plan().client().requestTimeoutMillis()),
                   new PeerClock(0, 0),
                   cluster.wallClocks().aheadOfClient(number)
-                      + random.nextLong(-skewMillis, skewMillis)),
+                      + random.nextLong(-skewMillis, skewMillis),
+                  cluster.sizes().windows(),
+                  fleet.releaseOf(world.random(), number)),
               random,
               this);
     }
@@ -191,11 +193,12 @@ public final class JobHosts implements ClientNetwork.Tap {
 
     /** Most hosts stand by, and a few only try. */
     private void ask(Fleet.Job shared) {
-      Fleet.Job job = random.nextInt(12) == 0 ? shared.edited(random) : shared;
+      Fleet.Job job =
+          host.release().optionsOf(random.nextInt(12) == 0 ? shared.edited(random) : shared);
       long startMillis = startMillis(host.wallClockMillis());
       JobPeriod name = fleet.calendar().name(random, startMillis, host.wallClockMillis());
       boolean standsBy = fleet.isBurst() || random.nextInt(6) != 0;
-      long waitMillis = waitMillis(job, standsBy);
+      long waitMillis = waitMillis(shared, standsBy);
       JobStart start =
           checks
               .periods()

@@ -3,6 +3,7 @@ package io.holdfast.chaos.sim.cluster;
 import io.holdfast.chaos.driver.Answers;
 import io.holdfast.chaos.holdfast.workload.AnswerListener;
 import io.holdfast.chaos.holdfast.workload.CurrentSession;
+import io.holdfast.chaos.sim.plan.ClientRelease;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.spi.ClientRuntime;
@@ -41,15 +42,25 @@ public final class ClientHost implements ClientRuntime, Connector {
       Duration sessionTtl,
       Duration requestTimeout,
       PeerClock clock,
-      long wallAheadMillis) {
-    /** Settings with a wall clock that is set correctly. */
+      long wallAheadMillis,
+      Windows windows,
+      ClientRelease release) {
+    /** Settings of today's client, with a wall clock that is set correctly. */
     public Settings(
         int number,
         List<String> endpoints,
         Duration sessionTtl,
         Duration requestTimeout,
         PeerClock clock) {
-      this(number, endpoints, sessionTtl, requestTimeout, clock, 0);
+      this(
+          number,
+          endpoints,
+          sessionTtl,
+          requestTimeout,
+          clock,
+          0,
+          Windows.DEFAULT,
+          ClientRelease.CURRENT);
     }
   }
 
@@ -146,6 +157,15 @@ public final class ClientHost implements ClientRuntime, Connector {
 
   public int number() {
     return settings.number();
+  }
+
+  public ClientRelease release() {
+    return settings.release();
+  }
+
+  @Override
+  public Windows windows() {
+    return settings.windows();
   }
 
   PeerClock clock() {

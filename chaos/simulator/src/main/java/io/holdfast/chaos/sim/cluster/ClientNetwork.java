@@ -423,7 +423,9 @@ public final class ClientNetwork {
     }
 
     @Override
-    public void send(RequestMessage request) {
+    public void send(RequestMessage message) {
+      RequestMessage request =
+          new RequestMessage(message.id(), client.release().sends(message.request()));
       RequestMessage carried = encoded ? Wire.carry(request) : request;
       if (request.request() instanceof Request.KeepAlive && !request.request().isProbe()) {
         keepAliveSent(client.number());

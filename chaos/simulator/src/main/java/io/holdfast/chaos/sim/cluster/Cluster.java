@@ -3,6 +3,7 @@ package io.holdfast.chaos.sim.cluster;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Jobs;
 import io.holdfast.chaos.sim.plan.Plan;
+import io.holdfast.chaos.sim.plan.Sizes;
 import io.holdfast.chaos.sim.plan.Tenancy;
 import io.holdfast.locks.Limit;
 import io.holdfast.raft.Configuration;
@@ -53,6 +54,7 @@ public final class Cluster {
   private final Ledger ledger;
   private final RaftInvariants invariants;
   private final Tenancy tenancy;
+  private final Sizes sizes;
   private final @Nullable Jobs jobs;
   private final WallClocks wallClocks;
   private final List<ServicePeer.Listener> listeners = new ArrayList<>();
@@ -68,16 +70,35 @@ public final class Cluster {
    * @param limits draws the limits, which a restored cluster has in common with the old one
    */
   public Cluster(SimWorld world, Plan plan, boolean ownClients, SeededRandom limits) {
-    this(world, plan, ownClients, limits, true);
+    this(world, plan, ownClients, limits, true, sizes(plan, ownClients, limits));
   }
 
   /** A cluster whose limits no client reaches, on a network as in one data centre or region. */
   public static Cluster withDefaultLimits(SimWorld world, Plan plan) {
-    return new Cluster(world, plan, false, world.random(), false);
+    return new Cluster(world, plan, false, world.random(), false, Sizes.PRODUCTION);
+  }
+
+  /** The same with drawn sizes of batches and windows, which change no response. */
+  public static Cluster withDrawnSizes(SimWorld world, Plan plan) {
+    Sizes sizes = Sizes.draw(world.random().of("sizes", 0), false);
+    return new Cluster(world, plan, false, world.random(), false, sizes);
+  }
+
+  /** Former feature levels have other rules for a full state, which no model has. */
+  private static Sizes sizes(Plan plan, boolean ownClients, SeededRandom limits) {
+    return ownClients && !plan.hasLargeState()
+        ? Sizes.draw(limits.of("sizes", 0), !plan.faults().contains(Fault.FORMER_VERSION))
+        : Sizes.PRODUCTION;
   }
 
   private Cluster(
-      SimWorld world, Plan plan, boolean ownClients, SeededRandom limits, boolean extreme) {
+      SimWorld world,
+      Plan plan,
+      boolean ownClients,
+      SeededRandom limits,
+      boolean extreme,
+      Sizes sizes) {
+    this.sizes = sizes;
     this.world = world;
     this.plan = plan;
     lastIdentity = plan.peers();
@@ -215,6 +236,9 @@ public final class Cluster {
     service =
         tenancy
             .applyTo(service)
+            .withTold(
+                new PeerServiceSettings.Told(
+                    sizes.requestsInFlightMax(), service.told().frameBytesMax()))
             .withPeriods(
                 new PeriodSettings(
                     wallClocks.of(member.id()), aheadMillisMax(), (lock, skip) -> {}));
@@ -237,6 +261,7 @@ public final class Cluster {
                 new PeerClock(random.nextInt(1_000_000_000), wrong ? rate : 0)),
             service);
     peer.setOvertakePause(overtakePauseMillis);
+    peer.setSizes(sizes);
     if (plan.faults().contains(Fault.LONG_TURNS)) {
       peer.endTurnsEarly();
     }
@@ -278,9 +303,13 @@ public final class Cluster {
     return tenancy;
   }
 
-  /** Whether the peers keep so few locks that they forget idle ones. */
+  public Sizes sizes() {
+    return sizes;
+  }
+
+  /** Whether the peers keep so few locks or bytes that they forget idle locks. */
   public boolean isForgetful() {
-    return forgetful;
+    return forgetful || sizes.hasSmallState();
   }
 
   public List<ServicePeer> peers() {

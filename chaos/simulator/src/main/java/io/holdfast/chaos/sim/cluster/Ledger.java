@@ -166,6 +166,11 @@ public final class Ledger implements ServicePeer.Listener {
               || end.command() instanceof Command.CloseSession);
     }
 
+    /** Whether it is a period whose attempt counts only from the confirmation of its start. */
+    public boolean needsConfirmation() {
+      return confirmedIndex != 0;
+    }
+
     /** Whether it is a period from the queue whose start the log has not confirmed. */
     public boolean isUnconfirmed() {
       return confirmedIndex == Long.MAX_VALUE;

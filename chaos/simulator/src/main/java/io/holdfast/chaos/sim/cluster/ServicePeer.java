@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim.cluster;
 
+import io.holdfast.chaos.sim.plan.Sizes;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.raft.EntryId;
@@ -33,6 +34,7 @@ public final class ServicePeer extends SimPeer {
   private PeerServiceSettings settings;
   private @Nullable PeerService service;
   private @Nullable LockStateMachine machine;
+  private Sizes sizes = Sizes.PRODUCTION;
   private boolean endsTurnsEarly;
   private boolean stopping;
   private boolean diskFull;
@@ -54,8 +56,8 @@ public final class ServicePeer extends SimPeer {
 
   @Override
   protected Program install(Machine on) {
-    LockStateMachine locks = new LockStateMachine();
-    PeerService serving = new PeerService(id(), settings, locks, on.random());
+    LockStateMachine locks = new LockStateMachine(sizes.machine());
+    PeerService serving = new PeerService(id(), settings, locks, on.random(), sizes);
     RaftNode<CommandResult> node = on.node(locks, new Observed(serving.listener()));
     serving.bind(node);
     if (endsTurnsEarly) {
@@ -71,6 +73,11 @@ public final class ServicePeer extends SimPeer {
   /** From the next start on, most turns leave requests and entries to the following one. */
   void endTurnsEarly() {
     endsTurnsEarly = true;
+  }
+
+  /** From the next start on. */
+  void setSizes(Sizes value) {
+    sizes = value;
   }
 
   /** Changes {@code lock.overtake-pause-millis}, from the next start on. */

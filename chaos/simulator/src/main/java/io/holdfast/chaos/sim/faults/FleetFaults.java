@@ -7,6 +7,7 @@ import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.chaos.sim.plan.Failover;
 import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.Fleet;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
@@ -18,7 +19,9 @@ import java.util.random.RandomGenerator;
 
 /** The faults of the attack {@code jobs}. They may overlap, and each heals by itself. */
 public final class FleetFaults implements Ledger.Listener {
+  private static final long LASTS_MILLIS_MAX = 900_000;
   private static final long SECOND = 1_000_000_000;
+  private static final double ANY_LENGTH_SHARE = 0.35;
 
   private final SimWorld world;
   private final Cluster cluster;
@@ -43,15 +46,17 @@ public final class FleetFaults implements Ledger.Listener {
    * queue, or the end of the first attempt.
    *
    * @param follows whether it may also meet the recovery from an earlier one
+   * @param operation selects its draws
    */
-  public void plan(Fault fault, boolean follows, RandomGenerator random) {
+  public void plan(Fault fault, boolean follows, int operation) {
+    RandomGenerator random = world.random().of("job-fault", operation);
     unhealed++;
     Runnable begin =
         () -> {
           if (world.now() < healedNanos) {
             world.coverage().mark("jobs: faults overlap");
           }
-          long lastsNanos = strike(fault, random);
+          long lastsNanos = strike(fault, random, world.random().of("job-fault-shape", operation));
           healedNanos = Math.max(healedNanos, world.now() + lastsNanos);
           world.after(lastsNanos + 1, () -> unhealed--);
         };
@@ -87,9 +92,10 @@ public final class FleetFaults implements Ledger.Listener {
   /**
    * Begins a fault.
    *
+   * @param shape draws what a few faults have in addition: an unusual length, or a deployment
    * @return how long it lasts, in nanoseconds
    */
-  private long strike(Fault fault, RandomGenerator random) {
+  private long strike(Fault fault, RandomGenerator random, RandomGenerator shape) {
     world.note("nemesis", fault::title);
     world.coverage().mark("fault: " + fault.title());
     long ttlNanos = plan.client().ttlMillis() * 1_000_000;
@@ -103,12 +109,35 @@ public final class FleetFaults implements Ledger.Listener {
       hosts.crash(random);
       return 0;
     } else if (fault == Fault.CLIENT_CUT) {
-      return cutHostsOff(2 * lastsNanos);
+      return maybeDeployDuring(cutHostsOff(anyLengthOr(2 * lastsNanos, shape)), shape);
     } else if (fault == Fault.KILL && random.nextInt(4) != 0) {
       // Mostly longer than a call's request timeout.
-      return killMajority(SeededRandom.between(random, 6 * SECOND, 24 * SECOND), random);
+      long outageNanos = anyLengthOr(SeededRandom.between(random, 6 * SECOND, 24 * SECOND), shape);
+      return maybeDeployDuring(killMajority(outageNanos, random), shape);
     }
-    return failOnePeer(fault, lastsNanos, random);
+    return failOnePeer(fault, anyLengthOr(lastsNanos, shape), random);
+  }
+
+  /** Most faults last about as long as a timeout, and the others have any order of magnitude. */
+  private long anyLengthOr(long usualNanos, RandomGenerator random) {
+    if (!SeededRandom.chance(random, ANY_LENGTH_SHARE)) {
+      return usualNanos;
+    }
+    long millis = Fleet.anyMillis(random, 1, LASTS_MILLIS_MAX);
+    if (millis < 100 || millis > 60_000) {
+      world.coverage().mark("jobs: fault of " + (millis < 100 ? "milliseconds" : "minutes"));
+    }
+    return millis * 1_000_000;
+  }
+
+  /** Clients are then closed while their releases are pending, in sessions that may survive. */
+  private long maybeDeployDuring(long outageNanos, RandomGenerator random) {
+    if (random.nextInt(3) == 0 && plan.faults().contains(Fault.CLIENT_CLOSE)) {
+      world.coverage().mark("jobs: deployment during an outage");
+      long delayNanos = random.nextLong(Math.min(outageNanos, SECOND));
+      world.after(delayNanos, () -> hosts.deploy(SECOND / 1_000, random));
+    }
+    return outageNanos;
   }
 
   private long cutHostsOff(long lastsNanos) {

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim.plan;
 
+import io.holdfast.api.CronCalendar;
 import io.holdfast.raft.core.ReplicationLimits;
 import io.holdfast.raft.core.Timing;
 import io.holdfast.raft.driver.NodeLimits;
@@ -49,6 +50,7 @@ public record Fleet(
 
   private static final double BURST_SHARE = 0.15;
   private static final double FAULTY_ROUNDS_SHARE = 0.1;
+  private static final double EARLIER_CLIENTS_SHARE = 0.35;
   private static final double DEPLOYMENTS_SHARE = 0.15;
   private static final long REQUEST_TIMEOUT_MILLIS = 10_000;
   private static final long SHORT_DELAY_MILLIS_MAX = 600;
@@ -234,6 +236,18 @@ public record Fleet(
         random.nextInt(8) == 0,
         faults,
         operated ? SeededRandom.oneOf(random, 0, 0, 1, 2) : 0);
+  }
+
+  /** In some runs, hosts have not been upgraded. The oldest release knows no cron expression. */
+  public ClientRelease releaseOf(SeededRandom draws, int host) {
+    if (!SeededRandom.chance(draws.of("earlier-clients", 0), EARLIER_CLIENTS_SHARE)) {
+      return ClientRelease.CURRENT;
+    }
+    ClientRelease drawn = SeededRandom.oneOf(draws.of("release", host), ClientRelease.values());
+    boolean needsCron =
+        calendar.naming() == JobCalendar.Naming.CALENDAR
+            && calendar.inService() instanceof CronCalendar;
+    return drawn == ClientRelease.LEVEL_8 && needsCron ? ClientRelease.LEVEL_9 : drawn;
   }
 
   /** Whether all hosts start at once, at peers of finite speed. */
