@@ -10,6 +10,7 @@ import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.client.AccessDeniedException;
 import io.holdfast.client.OutcomeUnknownException;
 import io.holdfast.client.UnavailableException;
+import io.holdfast.client.spi.ClientRuntime.Windows;
 import io.holdfast.client.spi.Connector;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.HashMap;
@@ -203,7 +204,7 @@ public final class ProgressCheck implements ClientNetwork.Tap {
       world.violate(
           "progress", host.name() + " keeps changing its connection to a healthy majority");
     }
-    Repeated key = repeated(request);
+    Repeated key = repeated(request, host);
     long ttlNanos = settings.ttlMillis() * MILLI;
     long costNanos =
         exchange.isProbe()
@@ -236,13 +237,17 @@ public final class ProgressCheck implements ClientNetwork.Tap {
   }
 
   /** Null for requests that an application may send at any rate. */
-  private static @Nullable Repeated repeated(Request request) {
+  private static @Nullable Repeated repeated(Request request, ClientHost host) {
     Object id = request.requestId();
     if (request instanceof Request.OpenSession opening) {
       id = opening.nonce();
     } else if (request instanceof Request.Release release) {
       id = release.lock() + " " + release.token();
     } else if (request instanceof Request.CancelWait) {
+      id = request;
+    } else if (request instanceof Request.Watch
+        && host.windows().watchEvents() < Windows.DEFAULT.watchEvents()) {
+      // A small backlog pauses a watch often. Resuming it from a later index repeats nothing.
       id = request;
     }
     boolean upkeep =
