@@ -86,6 +86,12 @@ class JobsSeedsTest {
     clean(SimAttack.JOBS.run(3157, SimOptions.DRAWN));
   }
 
+  @Test
+  @Tag("slow")
+  void aRunThatEndsAtItsMaximumHoldTimeIsNotLostWhenItsClientClosesDuringAFailover() {
+    clean(SimAttack.JOBS.run(322, SimOptions.DRAWN));
+  }
+
   private static Coverage clean(SimOutcome outcome) {
     assertThat(outcome.violation())
         .as("%s --attacks jobs", SimFailure.replay(outcome.seed(), outcome.options()))

@@ -289,7 +289,7 @@ public final class LeaseCore implements Holding {
   private void giveUp(Loss why) {
     if (state == State.HELD) {
       session.leases().remove(this);
-      session.release(grant, owner, waiter, 0, Ignored.INSTANCE);
+      releaseLost();
       lost(why);
     }
   }
@@ -310,8 +310,13 @@ public final class LeaseCore implements Holding {
   public void leaveLost() {
     if (unconfirmed && --users == 0) {
       session.leases().remove(this);
-      session.release(grant, owner, waiter, 0, Ignored.INSTANCE);
+      releaseLost();
     }
+  }
+
+  private void releaseLost() {
+    Release.Terms plain = new Release.Terms(0, null, null, attempt != null);
+    session.release(grant, owner, waiter, plain, Ignored.INSTANCE);
   }
 
   /** Whether it is neither released nor lost. Any thread. */
@@ -420,7 +425,7 @@ public final class LeaseCore implements Holding {
       return;
     }
     state = State.RELEASED;
-    Release.Terms last = new Release.Terms(keepMillis, outcome, exitCode);
+    Release.Terms last = new Release.Terms(keepMillis, outcome, exitCode, attempt != null);
     if (keepMillis == 0) {
       gone();
       session.release(grant, owner, waiter, last, completion);

@@ -24,12 +24,14 @@ final class Release implements Completion<Reply> {
    * @param keepMillis how long the lock stays taken
    * @param outcome of the run, if the hold has a period; or null
    * @param exitCode of the run's command, only with an outcome; or null
+   * @param endsRun whether the hold has a period
    */
-  record Terms(long keepMillis, @Nullable RunOutcome outcome, @Nullable Integer exitCode) {
+  record Terms(
+      long keepMillis, @Nullable RunOutcome outcome, @Nullable Integer exitCode, boolean endsRun) {
     static final Terms PLAIN = new Terms(0, null);
 
     Terms(long keepMillis, @Nullable RunOutcome outcome) {
-      this(keepMillis, outcome, null);
+      this(keepMillis, outcome, null, outcome != null);
     }
   }
 
@@ -40,6 +42,7 @@ final class Release implements Completion<Reply> {
   private long keepMillis;
   private final @Nullable RunOutcome outcome;
   private final @Nullable Integer exitCode;
+  private final boolean endsRun;
 
   /** The owner at the service; null until a {@code not-holder} response casts doubt on it. */
   private @Nullable String confirmedOwner;
@@ -73,6 +76,7 @@ final class Release implements Completion<Reply> {
     this.keepMillis = terms.keepMillis();
     this.outcome = terms.outcome();
     this.exitCode = terms.exitCode();
+    this.endsRun = terms.endsRun();
     this.caller = caller;
   }
 
@@ -133,11 +137,9 @@ final class Release implements Completion<Reply> {
             .withPeriodFor(session.level());
   }
 
-  /**
-   * The session is closing. That replaces a release, unless it keeps its lock or has an outcome.
-   */
+  /** The session is closing. That replaces a release, unless it keeps its lock or ends a run. */
   void leaveTo(SessionClosing closing) {
-    if (keepMillis > 0 || outcome != null) {
+    if (keepMillis > 0 || endsRun) {
       closing.release(RequestId.of(sequence), template());
     }
   }

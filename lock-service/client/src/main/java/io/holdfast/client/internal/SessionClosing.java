@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Closes a session at the service after it has ended here. That frees kept locks and records runs
  * as lost, so <b>whatever must end differently is settled first</b>: a pending release that keeps
- * its lock or reports an outcome, and every period that the application has not received.
+ * its lock or ends a run, and every period that the application has not received.
  *
  * <p>All requests share one timeout. If one gets no answer, the session ends with its TTL.
  */

@@ -434,17 +434,7 @@ public final class SessionCore {
    * Releases a hold, and retries until it is gone.
    *
    * @param waiter the waiter that the hold counts for, or null
-   * @param keepMillis how long the lock stays taken
    */
-  void release(
-      Grant grant,
-      String owner,
-      @Nullable String waiter,
-      long keepMillis,
-      Completion<Reply> completion) {
-    release(grant, owner, waiter, new Release.Terms(keepMillis, null), completion);
-  }
-
   void release(
       Grant grant,
       String owner,
