@@ -34,8 +34,6 @@ final class WindowScenario implements Interceptor.Policy {
   private long highest;
   private boolean sawCancellation;
 
-  private WindowScenario() {}
-
   private static void play(Stage stage) throws IOException, InterruptedException {
     Client client =
         stage.client(open -> open.put("requestTimeoutMillis", stage.slowed(TIMEOUT).toMillis()));
@@ -71,7 +69,11 @@ final class WindowScenario implements Interceptor.Policy {
     Stage.await(
         () -> {
           for (Call wait : waits) {
-            wait.requirePending();
+            try {
+              wait.requirePending();
+            } catch (Violation ended) {
+              throw ended.during("a wait must go on while the window delays it");
+            }
           }
           return seen.queued() > WAITS;
         },
@@ -86,6 +88,12 @@ final class WindowScenario implements Interceptor.Policy {
     if (Interceptor.is(request, "acquire") && request.path("waitMillis").asLong() != 0) {
       queued.add(number);
       connection.respond(queuedResponse(request));
+      return false;
+    }
+    if (Interceptor.is(request, "release") && queued.contains(number)) {
+      // A client may try to use up the id before it sends cancelWait.
+      connection.respond(
+          Interceptor.refusal(request.path("id").asLong(), "invalid-request", false));
       return false;
     }
     if (!withholds || !Interceptor.is(request, "release")) {
