@@ -102,11 +102,11 @@ final class Calls {
     return runtime.wallClockMillis();
   }
 
-  /** Monotonic time. Any thread. */
   ClientRuntime.Windows windows() {
     return runtime.windows();
   }
 
+  /** Monotonic time. Any thread. */
   long nanoTime() {
     return runtime.nanoTime();
   }
