@@ -114,6 +114,19 @@ class StalledLeaderScenarioTest {
     }
     cluster.others(current).forEach(peer -> limitUplink(peer, 0));
     cluster.propose(current, new byte[4 * BURST_BYTES]);
-    awaitSuccessorOf(current, 30_500);
+    awaitSuccessorOf(current, 6_500);
+  }
+
+  @Test
+  void theLimitGrowsUntilAWriteFitsThroughSlowLinks() {
+    cluster.peers().forEach(peer -> limitUplink(peer, BITS_PER_SECOND));
+    int appliedInARow = 0;
+    while (appliedInARow < 3 && cluster.nowMillis() < 400_000) {
+      cluster.runUntil("a leader", 60_000, () -> cluster.steadyLeader().isPresent());
+      RaftCluster.Outcome write = cluster.propose(cluster.awaitLeader(), new byte[512 << 10]);
+      cluster.runUntil("the write ends", 70_000, write::isOver);
+      appliedInARow = write.applied().isPresent() ? appliedInARow + 1 : 0;
+    }
+    assertThat(appliedInARow).isEqualTo(3);
   }
 }

@@ -20,12 +20,18 @@ import java.util.random.RandomGenerator;
  * is replaced only by a majority that it does not serve.
  *
  * <p>If all links are slow, every successor stalls too, and each election discards the entries in
- * transit. So once as many terms in a row have stalled as there are voters, a stall must last much
- * longer.
+ * transit. So once as many terms in a row have stalled as there are voters, a stall must last
+ * longer, and twice as long in each further term.
  */
 final class StallWatch {
-  /** That longer time, and the time without a stall that ends a row, in multiples of the usual. */
-  private static final int LONG_STALL_TIMES = 30;
+  /** The first longer time, in multiples of the usual. By default, most sessions outlive it. */
+  private static final int LONGER_STALL_TIMES = 6;
+
+  /** By default, the last limit lets a full batch of entries through 64 kbit/s. */
+  private static final int DOUBLINGS_MAX = 4;
+
+  /** The time without a stall that ends a row, in multiples of the usual limit. */
+  private static final int ROW_END_TIMES = 30;
 
   private final RaftState state;
   private final RandomGenerator random;
@@ -86,7 +92,7 @@ final class StallWatch {
       stalledTerms += stalledTerm == term ? 0 : 1;
       stalledTerm = term;
       stalledNanos = state.now();
-    } else if (state.now() - stalledNanos >= longStallNanos()) {
+    } else if (state.now() - stalledNanos >= ROW_END_TIMES * state.timing.silenceNanos()) {
       stalledTerms = 0;
       stalledTerm = 0;
     }
@@ -108,14 +114,15 @@ final class StallWatch {
     return Math.max(forMessage, isTiming() ? state.now() - timedNanos : 0);
   }
 
-  private long longStallNanos() {
-    return LONG_STALL_TIMES * state.timing.silenceNanos();
-  }
-
   /** Whether the known leader may be replaced. */
   boolean isStalled() {
-    boolean allHadATurn = stalledTerms >= state.configuration().voters().size();
-    return waitedNanos() >= (allHadATurn ? longStallNanos() : state.timing.silenceNanos());
+    return waitedNanos() >= limitNanos();
+  }
+
+  private long limitNanos() {
+    int furtherTerms = stalledTerms - state.configuration().voters().size();
+    int times = furtherTerms < 0 ? 1 : LONGER_STALL_TIMES << Math.min(furtherTerms, DOUBLINGS_MAX);
+    return times * state.timing.silenceNanos();
   }
 
   /**
