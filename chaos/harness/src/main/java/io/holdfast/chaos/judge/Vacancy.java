@@ -161,22 +161,26 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
 
   /**
    * For how long after a lease's end the calm times show the lock as taken. A refusal shows all the
-   * time before it. A wait shows only its own length, since the client may just be slow.
+   * time before it. A later wait adds only its own length, since the client may just be slow.
    */
   long takenMillis(long endMillis, List<Span> calmTimes) {
-    long waited = 0;
-    long refused = endMillis;
+    long refused = Math.max(endMillis, lastRefusal(calmTimes));
+    return calmTimes.stream()
+        .flatMap(calm -> askedIn(calm).stream())
+        .mapToLong(asked -> Math.max(0, asked.toMillis() - Math.max(asked.fromMillis(), refused)))
+        .reduce(refused - endMillis, Long::sum);
+  }
+
+  private long lastRefusal(List<Span> calmTimes) {
+    long last = 0;
     for (Span calm : calmTimes) {
-      for (Span asked : askedIn(calm)) {
-        waited += Math.max(0, asked.toMillis() - Math.max(asked.fromMillis(), endMillis));
-      }
       for (Request request : requests) {
         if (request.refused() && calm.contains(request.time().fromMillis())) {
-          refused = Math.max(refused, Math.min(request.time().toMillis(), calm.toMillis()));
+          last = Math.max(last, Math.min(request.time().toMillis(), calm.toMillis()));
         }
       }
     }
-    return Math.max(waited, Math.min(refused, next.toMillis()) - endMillis);
+    return Math.min(last, next.toMillis());
   }
 
   /** Joins requests that follow each other closely, since a single try takes no time. */

@@ -38,17 +38,19 @@ class SlowGrantTest extends WrittenRun {
     assertThat(verdictAfter(waiting)).isEqualTo(verdict);
   }
 
-  @Test
-  void aRefusalShowsNothingAfterItself() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"10000, valid", "15000, invalid"})
+  void aRefusalShowsTheTimeBeforeItAndALaterWaitAddsItsOwn(long refusedMillis, String verdict)
+      throws IOException {
     grants(0, 4_000);
     OpenOperation early = ask(3);
-    grants(4_000, 10_000);
+    grants(4_000, refusedMillis);
     early.fail("NotInTime");
-    grants(10_000, 50_000);
+    grants(refusedMillis, 50_000);
     OpenOperation slow = ask(3);
     grants(50_000, 60_000);
 
-    assertThat(verdictAfter(slow)).isEqualTo("valid");
+    assertThat(verdictAfter(slow)).isEqualTo(verdict);
   }
 
   @Test
