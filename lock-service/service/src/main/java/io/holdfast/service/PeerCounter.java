@@ -31,7 +31,7 @@ public enum PeerCounter {
       "periods.superseded", "Acquires answered as leader that a later period had superseded"),
   PERIODS_AHEAD(
       "periods.ahead", "Acquires refused as leader because their period lay too far ahead"),
-  LEADER_CHANGES("leader.changes", "Changes of the known leader or term"),
+  LEADER_CHANGES("leader.changes", "Terms in which this peer has known a leader"),
   SNAPSHOTS_RESTORED("snapshots.restored", "Snapshots installed from another peer"),
   LIMIT_REFUSALS(
       "limit.refusals", "Requests of this peer's clients that a limit or a share refused");

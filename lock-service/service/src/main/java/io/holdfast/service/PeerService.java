@@ -582,6 +582,9 @@ public final class PeerService implements EventLoop {
 
   /** Listens to the node, within its turns. */
   private final class Listener implements NodeListener<CommandResult> {
+    /** The last term whose leader is counted as a change. */
+    private long countedTerm;
+
     @Override
     public void applied(EntryId id, CommandResult result) {
       context.setApplied(id.index());
@@ -604,7 +607,10 @@ public final class PeerService implements EventLoop {
       if (wasReady && !context.isReady()) {
         leaderRequests.rest();
       }
-      context.metrics().add(PeerCounter.LEADER_CHANGES);
+      if (leader.isPresent() && term > countedTerm) {
+        countedTerm = term;
+        context.metrics().add(PeerCounter.LEADER_CHANGES);
+      }
       forwarder.leadershipChanged();
       calls.leadershipChanged();
     }

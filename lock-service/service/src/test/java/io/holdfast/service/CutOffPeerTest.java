@@ -42,6 +42,19 @@ class CutOffPeerTest {
     }
   }
 
+  @Test
+  void anElectionCountsAsOneChangeOfLeaderOnEachPeer() {
+    ServicePeer leader = cluster.settledLeader();
+    long before = total(PeerCounter.LEADER_CHANGES);
+    for (ServicePeer other : othersThan(leader)) {
+      world.cut(leader.id(), other.id());
+      world.cut(other.id(), leader.id());
+    }
+    world.runMillis(5_000);
+
+    assertThat(total(PeerCounter.LEADER_CHANGES) - before).isEqualTo(2);
+  }
+
   @ParameterizedTest
   @EnumSource(Cut.class)
   void itRefusesAtOnceAndItsWaitersKeepTheirPlaces(Cut cut) {
