@@ -83,6 +83,22 @@ class ClusterFilesTest {
   }
 
   @Test
+  void aPeerMayHaveAnIpv6Address() throws Exception {
+    make("orders", "fd00::1", "[fd00::2]", "[::1]:7801:7071");
+
+    assertThat(make("--add", "orders", "fd00:0:0:0:0:0:0:4"))
+        .contains("member add 4 '[fd00:0:0:0:0:0:0:4]:7800' '[fd00:0:0:0:0:0:0:4]:7070'");
+    assertThat(properties("orders/peer-1/holdfast.properties"))
+        .containsEntry(
+            "cluster.peers", "1=[fd00::1]:7800:7070,2=[fd00::2]:7800:7070,3=[::1]:7801:7071");
+    try (InputStream pem = Files.newInputStream(folder.resolve("orders/peer-2/server.pem"))) {
+      X509Certificate shown =
+          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem);
+      assertThat(shown.getSubjectAlternativeNames()).contains(List.of(7, "fd00:0:0:0:0:0:0:2"));
+    }
+  }
+
+  @Test
   void aLaterCertificateEndsWithItsCa() throws Exception {
     assertThat(make("orders", "lock-1.example")).doesNotContain("days left");
     String shorten =
@@ -176,7 +192,7 @@ class ClusterFilesTest {
       quoteCharacter = '"',
       value = {
         "127.0.0.1:34200, '127.0.0.1:34200' is neither HOST nor HOST:PEERPORT:CLIENTPORT",
-        "::1, a name or an IPv4 address",
+        "fd00::1:7800:7070, an [IPv6 address]",
         "--force, is neither HOST",
         "h:1:1, the same port for peers and clients",
         "h:1:99999, above 65535",
