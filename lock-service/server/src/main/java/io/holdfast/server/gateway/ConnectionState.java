@@ -81,6 +81,11 @@ final class ConnectionState {
     return connections.use(accepted, user);
   }
 
+  /** See {@link OpenConnections#spareForScrape}. */
+  boolean spareForScrape() {
+    return accepted != null && connections.spareForScrape(accepted);
+  }
+
   /** See {@link ClientSocket#unread}. */
   void unread(long more) {
     if (accepted != null) {

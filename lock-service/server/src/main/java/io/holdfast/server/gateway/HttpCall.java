@@ -199,14 +199,16 @@ final class HttpCall extends LoopClient {
   }
 
   /** Counts the connection as in use by the client; refuses the call when it uses too many. */
-  void enter() {
+  void enter(boolean isScrape) {
     ClientShare entered = parts.admission().enter(principal().isEmpty() ? address() : principal());
     share = entered;
     Reply.Failed refusal = connection.use(entered);
     if (refusal != null) {
-      parts.refusedConnection(remote());
       connection.closeAfterAnswer();
-      throw new HttpProblem(refusal);
+      if (!isScrape || !connection.spareForScrape()) {
+        parts.refusedConnection(remote());
+        throw new HttpProblem(refusal);
+      }
     }
   }
 

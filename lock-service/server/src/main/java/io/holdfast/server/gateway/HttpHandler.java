@@ -60,7 +60,7 @@ final class HttpHandler {
     }
     Optional<Principal> principal = identify(call, endpoint);
     if (!endpoint.open()) {
-      call.enter();
+      call.enter(endpoint == Endpoint.METRICS);
       ClusterHeader.check(call);
     }
     if (MONITORING.contains(endpoint)) {

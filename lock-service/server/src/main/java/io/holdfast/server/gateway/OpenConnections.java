@@ -32,6 +32,9 @@ final class OpenConnections {
    */
   static final int SPARE = 64;
 
+  /** So many of those may serve scrapes, so that a full peer can report that it is full. */
+  static final int SCRAPES_MAX = 8;
+
   private final GatewaySettings.Bounds bounds;
   private final Set<Connection> open = new HashSet<>();
 
@@ -39,6 +42,7 @@ final class OpenConnections {
   private final Map<Ends, Connection> byEnds = new HashMap<>();
 
   private final Set<Connection> idle = new LinkedHashSet<>();
+  private final Set<Connection> scraping = new HashSet<>();
   private final LargestCount largestShare = new LargestCount();
   private int inUse;
 
@@ -177,6 +181,14 @@ final class OpenConnections {
     return null;
   }
 
+  /** Whether a connection that was one too many may serve a scrape. */
+  synchronized boolean spareForScrape(Connection connection) {
+    if (scraping.size() < SCRAPES_MAX && open.contains(connection)) {
+      scraping.add(connection);
+    }
+    return scraping.contains(connection);
+  }
+
   private static Reply.Failed refusal(int count, String reason) {
     return Reply.Failed.of(
         ErrorCode.OVERLOADED,
@@ -207,6 +219,7 @@ final class OpenConnections {
   }
 
   private void free(Connection connection) {
+    scraping.remove(connection);
     if (connection.user != null) {
       largestShare.changed(--connection.user.connections, -1);
       connection.user = null;

@@ -41,7 +41,7 @@ class CrowdedPortTest {
   }
 
   @Test
-  void healthIsAnsweredWhenEveryConnectionIsTaken() throws Exception {
+  void healthAndScrapesAreAnsweredWhenEveryConnectionIsTaken() throws Exception {
     settings.connections = 2;
     try (GatewayHarness harness = new GatewayHarness(settings.build());
         RawStream first = harness.stream().hello();
@@ -49,6 +49,9 @@ class CrowdedPortTest {
       assertThat(harness.get("/v1/cluster").statusCode()).isEqualTo(503);
       assertThat(harness.get("/health/live").statusCode()).isEqualTo(200);
       assertThat(harness.get("/health/ready").statusCode()).isEqualTo(200);
+      for (int i = 0; i <= OpenConnections.SCRAPES_MAX; i++) {
+        assertThat(harness.get("/metrics").statusCode()).isEqualTo(200);
+      }
       assertThat(List.of(first, second)).doesNotContainNull();
     }
   }
