@@ -49,6 +49,9 @@ final class PeerLink {
   /** A dead peer costs at most one connect in this time. */
   private static final long CONNECT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  /** A refused certificate costs both sides a handshake, and stays refused for a while. */
+  private static final long REFUSED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   /** Makes connections, unopened. */
   @FunctionalInterface
   interface Connector {
@@ -78,7 +81,7 @@ final class PeerLink {
   private final LinkFailures failures;
   private final HostChoice hosts;
 
-  private long connectNotBeforeNanos = System.nanoTime();
+  private volatile long connectNotBeforeNanos = System.nanoTime();
 
   private volatile long openedAtNanos;
   private volatile long establishedAtNanos;
@@ -313,6 +316,16 @@ final class PeerLink {
     write(fresh, PING, 0, 0);
     opened.increment();
     return fresh;
+  }
+
+  /**
+   * A secured connection that reached the other side has broken. A refusal of either certificate
+   * shows as various errors, even after the handshake, but always before a greeting.
+   */
+  void securedBroke() {
+    if (outbound.greetingSince(openedAtNanos).isEmpty()) {
+      connectNotBeforeNanos = System.nanoTime() + REFUSED_PAUSE_NANOS;
+    }
   }
 
   /**

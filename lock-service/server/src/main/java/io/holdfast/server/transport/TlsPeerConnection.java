@@ -59,6 +59,9 @@ final class TlsPeerConnection extends TcpConnection implements PeerConnection {
 
   @Override
   protected void doClose() {
+    if (secured != null && !disowned) {
+      link.securedBroke();
+    }
     Util.close(secured);
     super.doClose();
   }

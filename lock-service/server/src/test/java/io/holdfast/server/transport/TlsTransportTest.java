@@ -96,6 +96,25 @@ class TlsTransportTest {
     refused(start(2, "stranger"));
   }
 
+  /** The pause is a lower bound for the time, so this holds on a machine of any speed. */
+  @Test
+  void aRefusedCertificateIsTriedTwiceASecond() throws InterruptedException {
+    try (TestPeer dialing = start(1, "stranger");
+        TestPeer listening = start(2, "peer")) {
+      long begun = System.nanoTime();
+      dialing.transport.connect(List.of(dialing.member(), listening.member()));
+      await("four refusals")
+          .pollInterval(Duration.ofMillis(5))
+          .until(
+              () -> {
+                dialing.ping(listening.id, 666);
+                return listening.transport.metrics().brokenConnections() >= 4;
+              });
+      assertThat(Duration.ofNanos(System.nanoTime() - begun))
+          .isGreaterThan(Duration.ofMillis(1_500));
+    }
+  }
+
   @Test
   void theLogSaysWhoseConnectionWasRefused() throws InterruptedException {
     List<String> said = new CopyOnWriteArrayList<>();
