@@ -113,8 +113,8 @@ final class ServerCommand implements Callable<Integer> {
         Config.load(new ConfigSources(Optional.ofNullable(file), System.getenv(), flags));
     log(config, "peer-" + config.get(ConfigKeys.PEER_ID));
     OwnAddress.check(config).ifPresent(LoggerFactory.getLogger("io.holdfast.server")::warn);
-    HoldfastServer server = HoldfastServer.start(config);
-    Runtime.getRuntime().addShutdownHook(new Thread(server::close, "stop"));
+    HoldfastServer server = start(config);
+    atExit(server::close);
     Signals.on("HUP", server::reload);
     // Without this the exit code would be 143, which service managers take for a failure.
     Signals.on("TERM", () -> System.exit(ExitCodes.OK));
@@ -125,8 +125,33 @@ final class ServerCommand implements Callable<Integer> {
     }
     ServiceManager.ready(server);
     warmUpWhenReady(server);
-    System.err.println("holdfast: " + server.failure().get());
+    String failure = server.failure().get();
+    Logging.flush();
+    System.err.println("holdfast: " + failure);
     return ExitCodes.REFUSED;
+  }
+
+  /** The log of a start that fails comes before its error. */
+  static HoldfastServer start(Config config) throws Exception {
+    try {
+      return HoldfastServer.start(config);
+    } catch (Exception | Error e) {
+      Logging.flush();
+      throw e;
+    }
+  }
+
+  /** Runs this when the process ends, and then writes the rest of the log. */
+  static void atExit(Runnable stop) {
+    Runnable hook =
+        () -> {
+          try {
+            stop.run();
+          } finally {
+            Logging.flush();
+          }
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(hook, "stop"));
   }
 
   /** Not earlier, because the warm-up would compete with the start for the CPU. */
@@ -146,7 +171,8 @@ final class ServerCommand implements Callable<Integer> {
    * @param who stands in each of its lines
    */
   static void log(Config config, String who) {
-    Logging.configure(config.get(ConfigKeys.LOG_FORMAT), config.get(ConfigKeys.LOG_LEVEL), who);
+    Logging.configureQueued(
+        config.get(ConfigKeys.LOG_FORMAT), config.get(ConfigKeys.LOG_LEVEL), who);
     config
         .find(ConfigKeys.AUDIT_FILE)
         .ifPresent(audit -> Logging.auditTo(audit, AuditLog.LOGGER, who));

@@ -9,6 +9,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.locks.LockName;
 import io.holdfast.server.log.JsonValue;
+import io.holdfast.server.log.Logging;
 import io.holdfast.server.log.RepeatedEvent;
 import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
@@ -22,7 +23,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  */
 public final class AuditLog {
   /** The name under which the log's configuration knows the trail. */
-  public static final String LOGGER = "io.holdfast.audit";
+  public static final String LOGGER = Logging.AUDIT_LOGGER;
 
   /** The result of a request whose connection ended first. It may still take effect. */
   static final Reply.Failed UNANSWERED =

@@ -1,19 +1,20 @@
 package io.holdfast.server.log;
 
-import ch.qos.logback.classic.AsyncAppender;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.Appender;
-import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import io.holdfast.server.config.LogFormat;
 import io.holdfast.server.config.LogLevel;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 
@@ -26,47 +27,64 @@ public final class Logging {
   private static final List<String> QUIET =
       List.of("io.netty", "io.vertx", "org.jgroups", "org.mapdb");
 
-  /** At most this many lines of the audit trail wait for the disk; further ones are dropped. */
-  private static final int AUDIT_LINES_MAX = 10_000;
+  /** The logger of the audit trail. */
+  public static final String AUDIT_LOGGER = "io.holdfast.audit";
 
-  private static final String AUDIT = "audit";
+  private static final Duration FLUSH_LIMIT = Duration.ofSeconds(3);
+
+  private record Trail(AuditFile file, LogQueue queue) {}
+
+  private static volatile @Nullable LogQueue queue;
+  private static volatile @Nullable Trail trail;
 
   private Logging() {}
 
-  /** Sends the log of the whole process to standard error. */
+  /** Sends the log of the whole process to standard error, on the thread that logs. */
   public static void configure(LogFormat format, LogLevel level, String peer) {
     configure(format, level, peer, System.err);
+  }
+
+  /**
+   * As {@link #configure}, but no thread waits for the reader of the log. The process must {@link
+   * #flush} before it exits.
+   */
+  public static void configureQueued(LogFormat format, LogLevel level, String peer) {
+    // System.err would hide failures, and a stalled write would hold its lock.
+    configureQueued(format, level, peer, new FileOutputStream(FileDescriptor.err));
   }
 
   /** Sends the lines of one logger to their own file, as JSON, and no longer into the log. */
   public static void auditTo(Path file, String logger, String peer) {
     LoggerContext context = context();
-    FileAppender<ILoggingEvent> lines = new FileAppender<>();
-    lines.setContext(context);
-    lines.setFile(file.toString());
-    lines.setEncoder(encoder(LogFormat.JSON, peer, context));
-    lines.setName(AUDIT);
-    lines.start();
-    AsyncAppender queue = new AsyncAppender();
-    queue.setContext(context);
-    queue.setName(AUDIT);
-    queue.setQueueSize(AUDIT_LINES_MAX);
-    queue.setDiscardingThreshold(0);
-    queue.setNeverBlock(true);
-    queue.addAppender(lines);
-    queue.start();
-    Logger trail = context.getLogger(logger);
-    trail.setLevel(Level.INFO);
-    trail.setAdditive(false);
-    trail.addAppender(queue);
+    Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+    AuditFile records =
+        new AuditFile(file, encoder(LogFormat.JSON, peer, context), root::callAppenders);
+    records.reopen();
+    LogQueue waiting = new LogQueue("audit", context, records::write, records::bypass);
+    trail = new Trail(records, waiting);
+    Logger source = context.getLogger(logger);
+    source.setLevel(Level.INFO);
+    source.setAdditive(false);
+    source.addAppender(waiting);
   }
 
   /** Opens the audit file anew, so that a full one can be moved away. Does nothing without one. */
   public static void reopenAudit(String logger) {
-    if (context().getLogger(logger).getAppender(AUDIT) instanceof AsyncAppender queue) {
-      Appender<ILoggingEvent> lines = queue.getAppender(AUDIT);
-      lines.stop();
-      lines.start();
+    Trail current = trail;
+    if (current != null && context().getLogger(logger).isAttached(current.queue())) {
+      current.file().reopen();
+    }
+  }
+
+  /** Waits until the queued lines are written, but only for a few seconds. */
+  public static synchronized void flush() {
+    Trail current = trail;
+    if (current != null) {
+      current.queue().flush(FLUSH_LIMIT).forEach(current.file()::bypass);
+    }
+    LogQueue lines = queue;
+    if (lines != null) {
+      lines.flush(FLUSH_LIMIT);
     }
   }
 
@@ -80,12 +98,7 @@ public final class Logging {
   }
 
   static void configure(LogFormat format, LogLevel level, String peer, OutputStream target) {
-    LoggerContext context = context();
-    context.reset();
-    LibraryThrottle throttle = new LibraryThrottle(QUIET);
-    throttle.setContext(context);
-    throttle.start();
-    context.addTurboFilter(throttle);
+    LoggerContext context = reset(level);
     OutputStreamAppender<ILoggingEvent> appender =
         new OutputStreamAppender<>() {
           @Override
@@ -98,12 +111,40 @@ public final class Logging {
     appender.setEncoder(encoder(format, peer, context));
     appender.setOutputStream(target);
     appender.start();
-    Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-    root.setLevel(Level.valueOf(level.name()));
-    root.addAppender(appender);
+    context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).addAppender(appender);
+  }
+
+  static void configureQueued(LogFormat format, LogLevel level, String peer, OutputStream target) {
+    LoggerContext context = reset(level);
+    MainLog log =
+        new MainLog(
+            target, encoder(format, peer, context), context.getLogger("io.holdfast.server"));
+    LogQueue lines = new LogQueue("process", context, log::write, log::dropped);
+    queue = lines;
+    context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).addAppender(lines);
+  }
+
+  private static LoggerContext reset(LogLevel level) {
+    LoggerContext context = context();
+    flush();
+    context.reset();
+    Trail former = trail;
+    if (former != null) {
+      former.file().close();
+    }
+    trail = null;
+    queue = null;
+    LogLosses.AUDIT_FILE_FAILING.set(false);
+    LibraryThrottle throttle = new LibraryThrottle(QUIET);
+    throttle.setContext(context);
+    throttle.start();
+    context.addTurboFilter(throttle);
+    context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(Level.valueOf(level.name()));
+    context.getLogger(AUDIT_LOGGER).setLevel(Level.INFO);
     for (String library : QUIET) {
       context.getLogger(library).setLevel(level == LogLevel.ERROR ? Level.ERROR : Level.WARN);
     }
+    return context;
   }
 
   private static Encoder<ILoggingEvent> encoder(
