@@ -138,7 +138,9 @@ public final class HoldfastServer implements AutoCloseable {
     }
     var unusedStage = peer.storageHealth().restartDue().thenAccept(failure::complete);
     CompletableFuture<Gateway> opened = new CompletableFuture<>();
-    MetricsPage metrics = new MetricsPage(() -> metrics(config, peer, opened.join()));
+    CompletableFuture<Secrets> watched = new CompletableFuture<>();
+    MetricsPage metrics =
+        new MetricsPage(() -> metrics(config, peer, opened.join(), watched.join()));
     try {
       Optional<MetricsText> page =
           config.get(ConfigKeys.METRICS_ENABLED) ? Optional.of(metrics::text) : Optional.empty();
@@ -148,17 +150,20 @@ public final class HoldfastServer implements AutoCloseable {
       opened.complete(gateway);
       Runnable reopenAudit = ownsProcess ? () -> Logging.reopenAudit(AuditLog.LOGGER) : () -> {};
       Secrets secrets = new Secrets(config, principals, gateway, peer, reopenAudit);
+      watched.complete(secrets);
       Upkeep upkeep =
-          new Upkeep(secrets, new Shortages(config, ownsProcess), peer, gateway.metrics());
+          new Upkeep(
+              secrets, new Shortages(config, ownsProcess), peer, gateway.metrics(), ownsProcess);
       return new HoldfastServer(peer, gateway, metrics, failure, secrets, upkeep, spans);
     } catch (GatewayException | RuntimeException | Error e) {
       opened.completeExceptionally(e);
+      watched.completeExceptionally(e);
       Cleanup.run(peer::close, metrics::close, () -> spans.ifPresent(PeerSpans::close));
       throw e;
     }
   }
 
-  private static ServerMetrics metrics(Config config, Peer peer, Gateway gateway) {
+  private static ServerMetrics metrics(Config config, Peer peer, Gateway gateway, Secrets secrets) {
     PeerId self = new PeerId(config.get(ConfigKeys.PEER_ID));
     ServerMetrics metrics = new ServerMetrics(self.toString(), Version.current(), Version.commit());
     metrics.bindPeer(peer.metrics(), () -> peer.state().ready());
@@ -167,6 +172,8 @@ public final class HoldfastServer implements AutoCloseable {
     metrics.bindStorage(
         peer::storageCommits, peer.storageCommitTimes(), config.get(ConfigKeys.DATA_DIR));
     metrics.bindStorageHealth(peer.storageHealth());
+    metrics.bindSecrets(secrets.failing());
+    metrics.bindLog();
     return metrics;
   }
 

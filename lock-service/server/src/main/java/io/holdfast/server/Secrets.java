@@ -13,6 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,12 +35,14 @@ final class Secrets {
           ConfigKeys.PEER_TLS_KEY_STORE_FILE,
           ConfigKeys.PEER_TLS_TRUST_STORE_FILE);
 
+  /** A certificate may become valid while its file stays the same. */
+  private static final int LOOKS_PER_CHECK = 10;
+
   private final Config config;
-  private final Optional<CurrentPrincipals> principals;
-  private final Gateway gateway;
-  private final Peer peer;
+  private final List<Secret> secrets;
   private final Runnable reopenAudit;
   private Map<Path, String> stamps;
+  private long looks;
 
   Secrets(
       Config config,
@@ -45,17 +51,37 @@ final class Secrets {
       Peer peer,
       Runnable reopenAudit) {
     this.config = config;
-    this.principals = principals;
-    this.gateway = gateway;
-    this.peer = peer;
+    this.secrets =
+        List.of(
+            new Secret(
+                "auth",
+                principals.isPresent() ? principals.get()::reload : () -> {},
+                Optional::empty),
+            new Secret("tls", gateway::reloadCertificates, gateway::certificateFlaw),
+            new Secret("peer-tls", peer::reloadCertificates, peer::certificateFlaw));
     this.reopenAudit = reopenAudit;
     this.stamps = stamps();
   }
 
-  /** Reads everything again if a file has changed since the last look. */
+  /** For each group of keys, whether a file is refused or what is in use has a flaw. */
+  Map<String, BooleanSupplier> failing() {
+    return secrets.stream().collect(Collectors.toMap(it -> it.name, it -> it::isFailing));
+  }
+
+  /** Called once a second. Reads everything again if a file has changed since the last look. */
   synchronized void reloadIfChanged() {
     if (!stamps().equals(stamps)) {
       reload();
+    } else if (looks++ % LOOKS_PER_CHECK == 0) {
+      for (Secret secret : secrets) {
+        boolean isDue = looks == 1 || secret.isFailing();
+        if (secret.refusal != null && secret.read(false)) {
+          LOG.info("the files of {}.* that were refused are now in effect", secret.name);
+        }
+        if (isDue) {
+          secret.check();
+        }
+      }
     }
   }
 
@@ -66,11 +92,10 @@ final class Secrets {
   synchronized void reload() {
     stamps = stamps();
     boolean all = true;
-    if (principals.isPresent()) {
-      all &= attempt(principals.get()::reload);
+    for (Secret secret : secrets) {
+      all &= secret.read(true);
+      secret.check();
     }
-    all &= attempt(gateway::reloadCertificates);
-    all &= attempt(peer::reloadCertificates);
     reopenAudit.run();
     if (all) {
       LOG.info("reloaded principals, certificates and CAs");
@@ -81,13 +106,50 @@ final class Secrets {
     void read() throws Exception;
   }
 
-  private static boolean attempt(Reading reading) {
-    try {
-      reading.read();
-      return true;
-    } catch (Exception e) {
-      LOG.error("reload failed; the previous configuration stays in effect: {}", e.getMessage());
-      return false;
+  private static final class Secret {
+    private final String name;
+    private final Reading reading;
+    private final Callable<Optional<String>> flawInUse;
+    private volatile @Nullable String refusal;
+    private volatile @Nullable String flaw;
+
+    Secret(String name, Reading reading, Callable<Optional<String>> flawInUse) {
+      this.name = name;
+      this.reading = reading;
+      this.flawInUse = flawInUse;
+    }
+
+    boolean isFailing() {
+      return refusal != null || flaw != null;
+    }
+
+    /** Returns whether all files took effect. */
+    boolean read(boolean logsRepeats) {
+      try {
+        reading.read();
+        refusal = null;
+        return true;
+      } catch (Exception e) {
+        String why = String.valueOf(e.getMessage());
+        if (logsRepeats || !why.equals(refusal)) {
+          LOG.error("reload failed; the previous configuration stays in effect: {}", why);
+        }
+        refusal = why;
+        return false;
+      }
+    }
+
+    void check() {
+      String found;
+      try {
+        found = flawInUse.call().orElse(null);
+      } catch (Exception e) {
+        found = "the files of " + name + ".* cannot be checked: " + e;
+      }
+      if (found != null && !found.equals(flaw)) {
+        LOG.warn("{}", found);
+      }
+      flaw = found;
     }
   }
 

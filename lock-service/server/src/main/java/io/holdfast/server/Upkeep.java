@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks once a second whether something the peer needs runs short, and whether a file of secrets
- * has changed, and has the end of the log made durable. Each has its own thread, because the checks
- * may wait for a disk.
+ * has changed, and whether the event loop turns, and has the end of the log made durable. Each has
+ * its own thread, because the checks may wait for a disk.
  */
 final class Upkeep implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.server");
@@ -22,7 +22,7 @@ final class Upkeep implements AutoCloseable {
 
   private final ScheduledExecutorService thread =
       Executors.newScheduledThreadPool(
-          3,
+          4,
           task -> {
             Thread upkeep = new Thread(task, "holdfast-upkeep");
             upkeep.setDaemon(true);
@@ -37,13 +37,21 @@ final class Upkeep implements AutoCloseable {
   private Optional<String> shortage = Optional.empty();
   private long loggedLevel = -1;
 
-  Upkeep(Secrets secrets, Shortages shortages, Peer peer, GatewayMetrics gateway) {
+  Upkeep(
+      Secrets secrets,
+      Shortages shortages,
+      Peer peer,
+      GatewayMetrics gateway,
+      boolean ownsProcess) {
     this.shortages = shortages;
     this.peer = peer;
     this.gateway = gateway;
     repeat("check of resources", this::look, INTERVAL_MILLIS);
     repeat("check of secrets", secrets::reloadIfChanged, INTERVAL_MILLIS);
     repeat("fsync of the log's end", peer::syncLogEnd, 0);
+    if (ownsProcess) { // An embedded peer's liveness is its application's.
+      repeat("check of the event loop", peer::checkLoop, INTERVAL_MILLIS);
+    }
   }
 
   private void repeat(String what, Runnable task, long firstMillis) {

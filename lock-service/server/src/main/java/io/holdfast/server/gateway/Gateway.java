@@ -1,6 +1,5 @@
 package io.holdfast.server.gateway;
 
-import io.holdfast.server.security.CertificateExpiry;
 import io.holdfast.service.PeerPort;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -10,7 +9,6 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.ServerSSLOptions;
-import io.vertx.core.net.TrustOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +32,8 @@ public final class Gateway implements AutoCloseable {
   private final Vertx vertx;
   private final Handshakes handshakes;
   private final List<GatewayLoop> loops = new ArrayList<>();
+  private final Object reloading = new Object();
+  private volatile @Nullable PortSecrets secrets;
   private boolean closed;
 
   private Gateway(GatewayParts parts) {
@@ -80,12 +80,15 @@ public final class Gateway implements AutoCloseable {
             new GatewayMetrics(connections, admission),
             new ClientLog(),
             new AuditLog());
-    HttpServerOptions options = ServerOptions.of(settings);
+    PortSecrets secrets =
+        settings.tls().isPresent() ? PortSecrets.read(settings.tls().get()) : null;
+    HttpServerOptions options = ServerOptions.of(settings, secrets);
     Gateway gateway = new Gateway(parts);
     try {
-      if (options.isSsl()) {
+      if (secrets != null) {
+        gateway.secrets = secrets;
         options.setSslEngineOptions(new HandshakeEngine(gateway.handshakes));
-        parts.metrics().setCertificateExpirySeconds(gateway.expiryOf(options.getSslOptions()));
+        parts.metrics().setCertificateExpirySeconds(secrets.expirySeconds());
       }
       for (int i = 0; i < settings.eventLoops(); i++) {
         GatewayLoop loop = new GatewayLoop(parts, options, metricsPage);
@@ -94,9 +97,6 @@ public final class Gateway implements AutoCloseable {
         // Where the system chose the port, the other loops share it.
         options.setPort(loop.port());
       }
-    } catch (GatewayException e) {
-      gateway.abort();
-      throw e;
     } catch (ExecutionException | TimeoutException e) {
       gateway.abort();
       Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -135,39 +135,46 @@ public final class Gateway implements AutoCloseable {
    * Reads certificate, key and authorities again, for new connections. Does nothing without TLS.
    * Blocks for a moment.
    *
-   * @throws GatewayException if the files cannot be used; the old ones stay in force
+   * @throws GatewayException if the key or the CAs cannot be used; their old content stays in force
    */
   public void reloadCertificates() throws GatewayException {
-    Optional<GatewaySettings.Tls> tls = parts.settings().tls();
-    if (tls.isEmpty()) {
-      return;
+    synchronized (reloading) {
+      PortSecrets former = secrets;
+      if (former == null) {
+        return;
+      }
+      List<String> refusals = new ArrayList<>();
+      PortSecrets next = former.renewed(parts.settings().tls().orElseThrow(), refusals);
+      if (!next.key().equals(former.key()) || !next.trust().equals(former.trust())) {
+        use(ServerOptions.secrets(parts.settings(), next));
+      }
+      secrets = next;
+      parts.metrics().setCertificateExpirySeconds(next.expirySeconds());
+      if (!refusals.isEmpty()) {
+        throw new GatewayException(
+            "cannot load the files of tls.*: " + String.join("; ", refusals));
+      }
     }
-    ServerSSLOptions secrets = ServerOptions.secrets(tls.get(), parts.settings().timeouts());
-    long expirySeconds = expiryOf(secrets);
+  }
+
+  private void use(ServerSSLOptions next) throws GatewayException {
     try {
       for (GatewayLoop loop : loops) {
         await(
-            loop.onLoop(() -> loop.reloadCertificates(secrets)).compose(reloading -> reloading),
+            loop.onLoop(() -> loop.reloadCertificates(next)).compose(updating -> updating),
             START_SECONDS_MAX);
       }
     } catch (ExecutionException | TimeoutException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new GatewayException("cannot load the files of tls.*: " + cause.getMessage(), cause);
     }
-    parts.metrics().setCertificateExpirySeconds(expirySeconds);
   }
 
-  private long expiryOf(ServerSSLOptions secrets) throws GatewayException {
-    try {
-      TrustOptions trust = secrets.getTrustOptions();
-      return CertificateExpiry.of(
-          KeyPairCheck.require(secrets.getKeyCertOptions().getKeyManagerFactory(vertx)),
-          trust == null
-              ? new TrustManager[0]
-              : trust.getTrustManagerFactory(vertx).getTrustManagers());
-    } catch (Exception e) { // The interface of Vert.x declares it like this.
-      throw new GatewayException("cannot load the files of tls.*: " + e.getMessage(), e);
-    }
+  /** Why clients will refuse the certificate that is in use. */
+  public Optional<String> certificateFlaw() {
+    return Optional.ofNullable(secrets)
+        .flatMap(PortSecrets::flaw)
+        .map(why -> "clients will refuse the client port: " + why);
   }
 
   /** The port that is open. */

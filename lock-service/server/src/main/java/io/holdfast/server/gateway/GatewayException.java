@@ -4,6 +4,10 @@ package io.holdfast.server.gateway;
 public final class GatewayException extends Exception {
   private static final long serialVersionUID = 1L;
 
+  GatewayException(String message) {
+    super(message);
+  }
+
   GatewayException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -1,9 +1,6 @@
 package io.holdfast.server.gateway;
 
 import io.holdfast.api.Limits;
-import io.holdfast.client.internal.files.Authorities.Purpose;
-import io.holdfast.client.internal.files.PemFile;
-import io.holdfast.client.internal.files.TlsFiles;
 import io.holdfast.server.config.ClientCertificates;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.Http2Settings;
@@ -12,27 +9,21 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.core.net.TrustOptions;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.security.GeneralSecurityException;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.KeyManagerFactory;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Translates the settings for Vert.x. */
 final class ServerOptions {
-  private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.gateway");
   static final Set<String> TLS_VERSIONS = Set.of("TLSv1.2", "TLSv1.3");
 
   private ServerOptions() {}
 
-  static HttpServerOptions of(GatewaySettings settings) throws GatewayException {
+  static HttpServerOptions of(GatewaySettings settings, @Nullable PortSecrets secrets)
+      throws GatewayException {
     GatewaySettings.Bounds bounds = settings.bounds();
     GatewaySettings.Timeouts timeouts = settings.timeouts();
     HttpServerOptions options =
@@ -60,8 +51,8 @@ final class ServerOptions {
                     .setMaxConcurrentStreams(bounds.requestsPerConnection())
                     // In HTTP/2, the URI is one of the headers.
                     .setMaxHeaderListSize((long) bounds.headerBytes() + bounds.uriBytes()));
-    if (settings.tls().isPresent()) {
-      secure(options, secrets(settings.tls().get(), timeouts));
+    if (secrets != null) {
+      secure(options, secrets(settings, secrets));
     }
     return options;
   }
@@ -84,41 +75,17 @@ final class ServerOptions {
   }
 
   /** The settings that come from files, which can be read again while the port is open. */
-  static ServerSSLOptions secrets(GatewaySettings.Tls tls, GatewaySettings.Timeouts timeouts)
-      throws GatewayException {
+  static ServerSSLOptions secrets(GatewaySettings settings, PortSecrets secrets) {
     ServerSSLOptions options = new ServerSSLOptions();
     options
         .setUseAlpn(true)
         .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS)
-        .setSslHandshakeTimeout(timeouts.headerMillis())
+        .setSslHandshakeTimeout(settings.timeouts().headerMillis())
         .setEnabledSecureTransportProtocols(TLS_VERSIONS)
-        .setClientAuth(clientAuth(tls.clientCertificates()));
-    Set<String> warnings = new LinkedHashSet<>(); // One file may serve several keys.
-    try {
-      TlsFiles.Own own = new TlsFiles.Own(tls.certificateFile(), tls.keyFile());
-      KeyManagerFactory keys = TlsFiles.keys(own, warnings::add);
-      if (tls.clientCaFile().isPresent()) {
-        PemFile file = PemFile.read(tls.clientCaFile().get(), warnings::add);
-        options.setTrustOptions(
-            TrustOptions.wrap(file.authorities(Purpose.CLIENTS).trustManager()));
-      }
-      KeyPairCheck.require(keys);
-      options.setKeyCertOptions(KeyCertOptions.wrap(forProvider(tls, keys)));
-    } catch (IOException | GeneralSecurityException e) {
-      throw new GatewayException("cannot load the files of tls.*: " + e.getMessage(), e);
-    }
-    warnings.forEach(LOG::warn);
+        .setClientAuth(clientAuth(settings.tls().orElseThrow().clientCertificates()));
+    options.setKeyCertOptions(KeyCertOptions.wrap(secrets.key().managers()));
+    secrets.trust().ifPresent(it -> options.setTrustOptions(TrustOptions.wrap(it.manager())));
     return options;
-  }
-
-  /** The provider is chosen with each key, because a reload may bring one of another type. */
-  private static KeyManagerFactory forProvider(GatewaySettings.Tls tls, KeyManagerFactory keys)
-      throws GeneralSecurityException {
-    Optional<String> obstacle = BoringSsl.obstacle(tls, keys);
-    LOG.info(
-        "TLS provider of the client port: {}",
-        obstacle.map(why -> "JDK (" + why + ")").orElse("BoringSSL"));
-    return obstacle.isPresent() ? keys : BoringSsl.adopt(keys);
   }
 
   private static ClientAuth clientAuth(ClientCertificates wanted) {

@@ -3,6 +3,7 @@ package io.holdfast.server.metrics;
 import io.holdfast.raft.PeerId;
 import io.holdfast.server.gateway.GatewayCounter;
 import io.holdfast.server.gateway.GatewayMetrics;
+import io.holdfast.server.log.LogLosses;
 import io.holdfast.server.storage.StorageHealth;
 import io.holdfast.server.transport.TransportMetrics;
 import io.holdfast.service.PeerCounter;
@@ -66,6 +67,12 @@ public final class ServerMetrics implements AutoCloseable {
       "Unix time at which a certificate or CA of the client port expires; 0 without TLS";
   static final String PEER_CERTIFICATE =
       "Unix time at which a certificate or CA of the peer port expires; 0 without TLS";
+  static final String SECRETS =
+      "1 while a file of these keys is refused, or the certificate in use fails its check";
+  static final String LINES_DROPPED = "Lines that the main log could not queue or write";
+  static final String AUDIT_FAILURES =
+      "Failures to open the audit file, or to queue or write an audit record";
+  static final String AUDIT_FILE = "1 while the audit file cannot be opened or written";
   static final String BUILD_INFO =
       "Always 1; the labels give the Holdfast and Java versions and the commit of the build";
 
@@ -200,6 +207,23 @@ public final class ServerMetrics implements AutoCloseable {
     count("storage.healings", HEALINGS, health::healings);
     count("storage.repairs", REPAIRS, health::repairs);
     count("storage.scrubs", SCRUBS, health::scrubs);
+  }
+
+  /** Adds whether the files of each group of keys have a problem. */
+  public void bindSecrets(Map<String, BooleanSupplier> failing) {
+    failing.forEach(
+        (keys, isFailing) ->
+            Gauge.builder("holdfast.secrets.failing", () -> isFailing.getAsBoolean() ? 1 : 0)
+                .tag("keys", keys)
+                .description(SECRETS)
+                .register(registry));
+  }
+
+  /** Adds what the log of this process could not deliver. */
+  public void bindLog() {
+    count("log.lines.dropped", LINES_DROPPED, LogLosses::droppedLines);
+    count("audit.failures", AUDIT_FAILURES, LogLosses::auditFailures);
+    measure("audit.file.failing", AUDIT_FILE, () -> LogLosses.isAuditFileFailing() ? 1 : 0);
   }
 
   /** The text of /metrics, without names of locks. One thread at a time. */

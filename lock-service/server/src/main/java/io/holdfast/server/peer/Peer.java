@@ -53,6 +53,8 @@ import org.slf4j.LoggerFactory;
 public final class Peer implements PeerPort, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
   private static final long LONG_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final String HUNG =
+      "the event loop has made no turn for " + LoopWatch.CHECKS_MAX + " s";
 
   private final PeerSettings settings;
   private final LoggedEvents events;
@@ -66,6 +68,7 @@ public final class Peer implements PeerPort, AutoCloseable {
   private final Departure departure;
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final CountDownLatch settled = new CountDownLatch(1);
+  private final LoopWatch watch = new LoopWatch();
   private boolean stopped;
 
   private Peer(PeerSettings settings, NodeRunner.Visits visits, Consumer<Throwable> onFailure) {
@@ -199,6 +202,21 @@ public final class Peer implements PeerPort, AutoCloseable {
     transport.reloadCertificates();
   }
 
+  /** See {@link JGroupsTransport#certificateFlaw}. */
+  public Optional<String> certificateFlaw() throws GeneralSecurityException {
+    return transport.certificateFlaw();
+  }
+
+  /**
+   * If this is called once a second, the peer is not live after 30 s without a turn of its loop. An
+   * idle loop turns each second too, for {@link Readiness}. One thread at a time.
+   */
+  public void checkLoop() {
+    if (watch.check()) {
+      LOG.error("{}. Next step: take a thread dump, restart the peer and report this", HUNG);
+    }
+  }
+
   public PeerMetrics metrics() {
     return service.metrics();
   }
@@ -264,9 +282,12 @@ public final class Peer implements PeerPort, AutoCloseable {
   @Override
   public PeerState state() {
     Throwable broken = failure.get();
-    return broken == null
-        ? readiness.of(System.nanoTime(), ownState())
-        : new PeerState(false, false, "the event loop failed: " + broken);
+    if (broken != null) {
+      return new PeerState(false, false, "the event loop failed: " + broken);
+    }
+    return watch.isHung()
+        ? new PeerState(false, false, HUNG)
+        : readiness.of(System.nanoTime(), ownState());
   }
 
   @Override
@@ -378,6 +399,7 @@ public final class Peer implements PeerPort, AutoCloseable {
 
     @Override
     public void turn(long nowNanos) {
+      watch.turned();
       if (failure.get() != null) {
         return;
       }

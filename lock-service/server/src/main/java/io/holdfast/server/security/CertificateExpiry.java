@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
@@ -53,6 +54,19 @@ public final class CertificateExpiry {
     List<Certificate> watched = new ArrayList<>(chain);
     watched.addAll(valid.isEmpty() ? authorities : valid);
     return of(watched);
+  }
+
+  /** Why a certificate is not valid now, if its dates are the reason. */
+  public static Optional<String> outOfDate(X509Certificate certificate) {
+    Instant from = certificate.getNotBefore().toInstant();
+    Instant until = certificate.getNotAfter().toInstant();
+    Instant now = Instant.now();
+    if (now.isBefore(from)) {
+      return Optional.of("its certificate is not valid before " + from);
+    }
+    return now.isAfter(until)
+        ? Optional.of("its certificate expired at " + until)
+        : Optional.empty();
   }
 
   /** The earliest expiry of these certificates. */

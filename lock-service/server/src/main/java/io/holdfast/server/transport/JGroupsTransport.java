@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -133,13 +134,21 @@ public final class JGroupsTransport implements Transport {
   /**
    * Reads certificate, key and authorities again, for new connections. Does nothing without TLS.
    *
-   * @throws IOException if the files cannot be used; the old ones stay in force
+   * @throws IOException if a file cannot be used; its old content stays in force
    */
   public void reloadCertificates() throws IOException, GeneralSecurityException {
     Running current = running;
     if (current != null && current.certificates() != null) {
-      current.certificates().reload();
+      current.certificates().reload(settings.identity().peer());
     }
+  }
+
+  /** Why the other peers may refuse the certificate that is in use. Blocks for a moment. */
+  public Optional<String> certificateFlaw() throws GeneralSecurityException {
+    Running current = running;
+    return current == null || current.certificates() == null
+        ? Optional.empty()
+        : current.certificates().flaw(settings.identity().peer());
   }
 
   private String tlsFiles() {

@@ -15,14 +15,17 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.UnrecoverableKeyException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ServerSocketFactory;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 import javax.security.auth.x500.X500Principal;
 import org.jgroups.Address;
 import org.jgroups.stack.IpAddress;
@@ -33,47 +36,108 @@ import org.jgroups.stack.IpAddress;
  * authority are refused. Any thread.
  */
 final class PeerCertificates {
-  private static final String[] PROTOCOLS = {"TLSv1.3"};
+  static final String PROTOCOL = "TLSv1.3";
 
   private final PeerTls files;
   private final Map<Address, SSLSocket> incoming = new ConcurrentHashMap<>();
-  private volatile SSLContext context;
-  private volatile long expirySeconds;
+  private volatile InUse inUse;
+
+  private record InUse(PeerKey key, Trust trust, SSLContext context, long expirySeconds) {
+    static InUse of(PeerKey key, Trust trust) throws GeneralSecurityException {
+      TrustManager[] managers = trust.managers();
+      return new InUse(key, trust, key.context(managers), key.expirySeconds(managers));
+    }
+  }
+
+  private record Trust(KeyStore store) {
+    TrustManager[] managers() throws GeneralSecurityException {
+      return PeerKey.trusting(store);
+    }
+  }
 
   /**
    * @throws IOException if the files cannot be read
    */
   PeerCertificates(PeerTls files) throws GeneralSecurityException, IOException {
     this.files = files;
-    this.context = read(files);
+    this.inUse = InUse.of(readKey(), readTrust());
   }
 
   /**
-   * Reads the files again. New connections use them; existing ones go on.
+   * Reads the files again. New connections use them; existing ones go on. A trust store with any
+   * certificate takes effect, so that trust can always be withdrawn. A key takes effect unless the
+   * one in use works better.
    *
-   * @throws IOException if the files cannot be read; the old certificates stay
+   * @throws IOException if a file was refused; the other one is in effect
    */
-  void reload() throws GeneralSecurityException, IOException {
-    context = read(files);
+  synchronized void reload(PeerId self) throws GeneralSecurityException, IOException {
+    List<String> refusals = new ArrayList<>();
+    Trust trust = inUse.trust();
+    try {
+      trust = requireCertificate(readTrust());
+    } catch (IOException | GeneralSecurityException e) {
+      refusals.add(e.getMessage());
+    }
+    PeerKey key = inUse.key();
+    try {
+      key = requireNoWorse(readKey(), trust, self);
+    } catch (IOException | GeneralSecurityException e) {
+      refusals.add(e.getMessage());
+    }
+    inUse = InUse.of(key, trust);
+    if (!refusals.isEmpty()) {
+      throw new IOException(String.join("; ", refusals));
+    }
+  }
+
+  /** Why the other peers may refuse the key that is in use. */
+  Optional<String> flaw(PeerId self) throws GeneralSecurityException {
+    InUse current = inUse;
+    return flaw(current.key(), current.trust(), self)
+        .map(it -> "the key in use from " + files.keyStore() + " may be refused: " + it.text());
+  }
+
+  private Optional<PeerKey.Flaw> flaw(PeerKey key, Trust trust, PeerId self)
+      throws GeneralSecurityException {
+    return key.flaw(trust.managers(), files.subjects().get(self));
+  }
+
+  private PeerKey requireNoWorse(PeerKey next, Trust trust, PeerId self)
+      throws IOException, GeneralSecurityException {
+    PeerKey.Flaw flaw = flaw(next, trust, self).orElse(null);
+    if (flaw != null
+        && flaw(inUse.key(), trust, self)
+            .map(own -> flaw.isCertain() && !own.isCertain())
+            .orElse(true)) {
+      throw new IOException(files.keyStore() + " cannot be used: " + flaw.text());
+    }
+    return next;
+  }
+
+  private Trust requireCertificate(Trust trust) throws IOException, GeneralSecurityException {
+    for (TrustManager manager : trust.managers()) {
+      if (manager instanceof X509TrustManager x509 && x509.getAcceptedIssuers().length > 0) {
+        return trust;
+      }
+    }
+    throw new IOException(
+        files.trustStore()
+            + " cannot be used: Java finds no trusted certificate in it; add them with 'keytool"
+            + " -importcert'");
   }
 
   /** When this peer's certificate chain or a trusted CA expires; see {@link CertificateExpiry}. */
   long expirySeconds() {
-    return expirySeconds;
+    return inUse.expirySeconds();
   }
 
-  private SSLContext read(PeerTls files) throws GeneralSecurityException, IOException {
+  private PeerKey readKey() throws GeneralSecurityException, IOException {
     char[] password = files.password().toCharArray();
-    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    KeyStore own = store(files.keyStore(), password);
-    keys.init(own, password);
-    TrustManagerFactory trusted =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trusted.init(store(files.trustStore(), password));
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(keys.getKeyManagers(), trusted.getTrustManagers(), null);
-    expirySeconds = CertificateExpiry.of(own, trusted.getTrustManagers());
-    return context;
+    return new PeerKey(store(files.keyStore(), password), password);
+  }
+
+  private Trust readTrust() throws GeneralSecurityException, IOException {
+    return new Trust(store(files.trustStore(), files.password().toCharArray()));
   }
 
   private static KeyStore store(Path file, char[] password)
@@ -96,7 +160,7 @@ final class PeerCertificates {
     }
     return failure instanceof FileSystemException
         ? "it cannot be opened"
-        : "it is not a PKCS #12 store; convert PEM files with 'openssl pkcs12 -export'";
+        : "it is not a PKCS #12 store; convert a PEM key with 'openssl pkcs12 -export', and import CAs with 'keytool -importcert'";
   }
 
   /** Whether the certificate at the other end of an incoming connection is any peer's. */
@@ -139,7 +203,8 @@ final class PeerCertificates {
 
   /** Incoming sockets have the current certificates. Outgoing ones get them by {@link #secure}. */
   org.jgroups.util.SocketFactory sockets() {
-    return new org.jgroups.util.DefaultSocketFactory(context.getSocketFactory(), new Listening()) {
+    return new org.jgroups.util.DefaultSocketFactory(
+        inUse.context().getSocketFactory(), new Listening()) {
       @Override
       public Socket createSocket(String service) {
         return new TurnTakingSocket();
@@ -150,7 +215,8 @@ final class PeerCertificates {
   /** Puts TLS over an outgoing connection. */
   SSLSocket secure(Socket plain) throws IOException {
     String host = ((InetSocketAddress) plain.getRemoteSocketAddress()).getHostString();
-    return (SSLSocket) context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
+    return (SSLSocket)
+        inUse.context().getSocketFactory().createSocket(plain, host, plain.getPort(), true);
   }
 
   private final class Listening extends ServerSocketFactory {
@@ -190,10 +256,11 @@ final class PeerCertificates {
     public Socket accept() throws IOException {
       Socket plain = super.accept();
       SSLSocket secured =
-          (SSLSocket) context.getSocketFactory().createSocket(plain, (InputStream) null, true);
+          (SSLSocket)
+              inUse.context().getSocketFactory().createSocket(plain, (InputStream) null, true);
       secured.setUseClientMode(false);
       secured.setNeedClientAuth(true);
-      secured.setEnabledProtocols(PROTOCOLS);
+      secured.setEnabledProtocols(new String[] {PROTOCOL});
       if (incoming.size() > ConnectionEvents.INCOMING_MAX) {
         incoming.values().removeIf(SSLSocket::isClosed); // Those that ended before a first byte.
       }

@@ -67,6 +67,11 @@ final class MeterCatalog {
     families.add(counter("storage", "repairs", ServerMetrics.REPAIRS));
     families.add(counter("storage", "scrubs", ServerMetrics.SCRUBS));
     families.add(
+        new Family(prometheus("secrets", "failing"), "gauge", "keys", ServerMetrics.SECRETS));
+    families.add(counter("log", "lines.dropped", ServerMetrics.LINES_DROPPED));
+    families.add(counter("audit", "failures", ServerMetrics.AUDIT_FAILURES));
+    families.add(gauge("audit", "file.failing", ServerMetrics.AUDIT_FILE));
+    families.add(
         new Family(
             ServerMetrics.PREFIX + "build_info",
             "gauge",

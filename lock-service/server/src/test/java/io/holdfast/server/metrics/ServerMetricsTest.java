@@ -115,6 +115,8 @@ class ServerMetricsTest {
     commits.record(2_000_000_000);
     metrics.bindStorage(() -> 5, commits, Path.of("."));
     metrics.bindStorageHealth(new StorageHealth());
+    metrics.bindSecrets(Map.of("tls", () -> true));
+    metrics.bindLog();
     return metrics;
   }
 }

@@ -1,0 +1,171 @@
+package io.holdfast.server.transport;
+
+import static io.holdfast.fixtures.Identity.PASSWORD;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.fixtures.Identity;
+import io.holdfast.raft.PeerId;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import javax.security.auth.x500.X500Principal;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a reload takes. The certificate in use has 10 days left, and its successor 20. */
+@Tag("slow")
+class PeerCertificatesTest {
+  private static final PeerId SELF = new PeerId(1);
+  private static final Map<String, Identity> MADE = new HashMap<>();
+
+  @TempDir private static Path made;
+  @TempDir private Path folder;
+
+  private PeerCertificates certificates;
+
+  @BeforeAll
+  static void createCertificates() throws Exception {
+    create("former", "peer", 10, "-1d");
+    create("next", "peer", 21, "-1d");
+    create("expired", "peer", 1, "-3d");
+    create("early", "peer", 30, "+1d");
+    create("stranger", "stranger", 30, "-1d");
+  }
+
+  private static void create(String which, String name, int days, String start) throws Exception {
+    Path own = Files.createDirectory(made.resolve(which));
+    MADE.put(which, Identity.create(own, name, days, start));
+  }
+
+  @BeforeEach
+  void start() throws Exception {
+    key("former");
+    trust("former");
+    certificates =
+        new PeerCertificates(
+            new PeerTls(
+                folder.resolve("key.p12"),
+                folder.resolve("trust.p12"),
+                PASSWORD,
+                Map.of(SELF, new X500Principal("CN=peer,O=Example"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "expired, true, expired at",
+    "early, true, not valid before",
+    "stranger, true, peer-tls.allowed-subjects names",
+    "next, false, the trust store does not accept"
+  })
+  void aKeyThatCannotWorkIsRefused(String which, boolean isTrusted, String why) throws Exception {
+    key(which);
+    trust("former", isTrusted ? which : "former");
+
+    assertThatThrownBy(() -> certificates.reload(SELF)).hasMessageContainingAll("key.p12", why);
+    assertThat(certificates.flaw(SELF)).isEmpty();
+  }
+
+  @Test
+  void aKeyStoreWithoutItsKeyOrWithAnotherIsRefused() throws Exception {
+    Files.copy(
+        folder.resolve("trust.p12"),
+        folder.resolve("key.p12"),
+        StandardCopyOption.REPLACE_EXISTING);
+    assertThatThrownBy(() -> certificates.reload(SELF)).hasMessageContaining("no private key");
+
+    KeyStore mixed = empty();
+    char[] password = PASSWORD.toCharArray();
+    mixed.setKeyEntry(
+        "peer",
+        MADE.get("next").store().getKey("peer", password),
+        password,
+        new Certificate[] {certificateOf("former")});
+    save(mixed, "key.p12");
+    assertThatThrownBy(() -> certificates.reload(SELF)).hasMessageContaining("handshake");
+    assertThat(certificates.flaw(SELF)).isEmpty();
+  }
+
+  @Test
+  void anEmptyTrustStoreIsRefusedAndDoesNotHoldBackTheKey() throws Exception {
+    trust("former", "next");
+    certificates.reload(SELF);
+    key("next");
+    trust();
+
+    assertThatThrownBy(() -> certificates.reload(SELF))
+        .hasMessageContainingAll("trust.p12", "keytool")
+        .hasMessageNotContaining("key.p12");
+    Files.writeString(folder.resolve("key.p12"), "torn");
+    trust("next");
+    assertThatThrownBy(() -> certificates.reload(SELF)).hasMessageContaining("key.p12");
+    assertThat(certificates.flaw(SELF)).isEmpty();
+    assertThat(daysLeft()).isEqualTo(19);
+  }
+
+  @Test
+  void trustIsWithdrawnEvenFromThisPeer() throws Exception {
+    trust("stranger");
+    certificates.reload(SELF);
+
+    assertThat(certificates.flaw(SELF)).get().asString().contains("does not accept");
+  }
+
+  @Test
+  void aPeerThatTrustsOnlyTheOthersTakesANewKeyButNoExpiredOne() throws Exception {
+    trust("stranger");
+    key("expired");
+    assertThatThrownBy(() -> certificates.reload(SELF)).hasMessageContaining("expired");
+    assertThat(daysLeft()).isEqualTo(8);
+
+    key("next");
+    certificates.reload(SELF);
+    assertThat(daysLeft()).isEqualTo(19);
+  }
+
+  private long daysLeft() {
+    return Duration.between(Instant.now(), Instant.ofEpochSecond(certificates.expirySeconds()))
+        .toDays();
+  }
+
+  private void key(String which) throws Exception {
+    save(MADE.get(which).store(), "key.p12");
+  }
+
+  private void trust(String... all) throws Exception {
+    KeyStore store = empty();
+    for (String which : all) {
+      store.setCertificateEntry(which, certificateOf(which));
+    }
+    save(store, "trust.p12");
+  }
+
+  private static Certificate certificateOf(String which) throws Exception {
+    KeyStore store = MADE.get(which).store();
+    return store.getCertificate(store.aliases().nextElement());
+  }
+
+  private static KeyStore empty() throws Exception {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    return store;
+  }
+
+  private void save(KeyStore store, String file) throws Exception {
+    try (OutputStream out = Files.newOutputStream(folder.resolve(file))) {
+      store.store(out, PASSWORD.toCharArray());
+    }
+  }
+}
