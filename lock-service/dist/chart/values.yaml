@@ -76,12 +76,14 @@ service:
 
 networkPolicy:
   enabled: true
-  # Who may reach the client port, as a list of NetworkPolicyPeer. Empty: every pod of the cluster.
+  # Who may reach the client port, as a list of NetworkPolicyPeer. Empty: every source, also outside the cluster.
   clients: []
 
 # Needs the Prometheus operator.
 monitoring:
   serviceMonitor: false
+  # A secret with, in 'token', the bearer token of a principal for Prometheus. Default: the administrator's in 'auth'.
+  tokenSecretName: ""
   # The job of this cluster; it must begin with 'holdfast' and differ from that of every other release.
   # Default: holdfast-NAMESPACE.RELEASE
   job: ""

@@ -36,7 +36,7 @@ spec:
       {{- if .Values.auth.secretName }}
       authorization:
         credentials:
-          name: {{ .Values.auth.secretName }}
+          name: {{ .Values.monitoring.tokenSecretName | default .Values.auth.secretName }}
           key: token
       {{- end }}
 {{- end }}

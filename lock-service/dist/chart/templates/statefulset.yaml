@@ -176,6 +176,9 @@ spec:
                 secretKeyRef:
                   name: {{ .Values.auth.secretName }}
                   key: token
+            # The file follows a rotation. An image that does not know this variable ignores it.
+            - name: DEFAULT_HOLDFAST_BEARER_TOKEN_FILE
+              value: /etc/holdfast/auth/token
             {{- end }}
             {{- with .Values.javaOptions }}
             - name: HOLDFAST_JAVA_OPTS

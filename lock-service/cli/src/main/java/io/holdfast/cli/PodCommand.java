@@ -5,12 +5,18 @@ import io.holdfast.cli.http.HttpApi;
 import io.holdfast.cli.pod.Place;
 import io.holdfast.cli.pod.Pod;
 import io.holdfast.cli.pod.StatefulSet;
+import io.holdfast.client.internal.files.Environment;
 import io.holdfast.client.internal.files.TlsFiles;
+import io.holdfast.client.internal.files.TokenFile;
 import io.holdfast.server.HoldfastServer;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigException;
 import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.config.ConfigSources;
+import io.holdfast.server.config.LogFormat;
+import io.holdfast.server.config.LogLevel;
+import io.holdfast.server.log.Logging;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +25,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -31,7 +39,7 @@ import picocli.CommandLine.Spec;
     name = "pod",
     description = {
       "Run the peer of a pod in a Kubernetes StatefulSet. Cluster membership"
-          + " follows the pods of the set. The Helm chart uses this command."
+          + " follows the pods of the set. The Helm chart uses this command. SIGHUP reloads principals and certificates."
     },
     footer = {
       "",
@@ -94,21 +102,18 @@ final class PodCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    Logging.configure(LogFormat.TEXT, LogLevel.INFO, name); // Until the settings are read.
     Place place = Place.of(name, serviceName + "." + namespace + ".svc");
     Path authority = account.resolve("ca.crt");
     StatefulSet set =
-        new StatefulSet(
+        StatefulSet.withCurrent(
             api,
-            Files.exists(authority)
-                ? Optional.of(TlsFiles.context(authority, null))
-                : Optional.empty(),
+            trusting(Files.exists(authority) ? authority : null),
             account.resolve("token"),
             namespace,
             place.set());
-    Optional<SSLContext> tls =
-        peersAuthority == null
-            ? Optional.empty()
-            : Optional.of(TlsFiles.context(peersAuthority, null));
+    Optional<Supplier<SSLContext>> tls = trusting(peersAuthority);
+    Optional<Supplier<String>> token = token();
     String scheme = peersAuthority == null ? "http://" : "https://";
     Pod pod =
         new Pod(
@@ -117,25 +122,54 @@ final class PodCommand implements Callable<Integer> {
             set,
             addresses ->
                 new AdminClient(
-                    new HttpApi(
+                    HttpApi.withCurrent(
+                        token,
+                        tls,
                         addresses.stream().map(address -> URI.create(scheme + address)).toList(),
-                        LOOK_TIMEOUT,
-                        System.getenv("HOLDFAST_BEARER_TOKEN"),
-                        tls)),
+                        LOOK_TIMEOUT)),
             this::config,
             PodCommand::start);
     // A pod may wait for long before it is a peer, and says why. A wrong setting ends it at once.
     ServerCommand.log(pod.firstConfig(), name);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(pod), "stop"));
+    ServerCommand.atExit(() -> stop(pod));
+    Signals.on("HUP", pod::reload);
     Signals.on("TERM", () -> System.exit(ExitCodes.OK));
     Optional<String> failure = pod.run();
+    Logging.flush();
     failure.ifPresent(why -> spec.commandLine().getErr().println("holdfast: " + why));
     return failure.isPresent() ? ExitCodes.REFUSED : ExitCodes.OK;
   }
 
   private static HoldfastServer start(Config config) throws Exception {
     ServerCommand.log(config, "peer-" + config.get(ConfigKeys.PEER_ID));
-    return HoldfastServer.start(config);
+    return ServerCommand.start(config);
+  }
+
+  private static Optional<Supplier<SSLContext>> trusting(@Nullable Path authority)
+      throws IOException {
+    return authority == null
+        ? Optional.empty()
+        : Optional.of(TlsFiles.open(authority, null, PodCommand::warn));
+  }
+
+  /** A file follows a rotation. The chart uses the second name, which older images ignore. */
+  private static Optional<Supplier<String>> token() {
+    for (String variable :
+        List.of(Environment.BEARER_TOKEN_FILE, "DEFAULT_" + Environment.BEARER_TOKEN_FILE)) {
+      String file = System.getenv(variable);
+      try {
+        if (file != null && !file.isEmpty()) {
+          return Optional.of(TokenFile.open(Path.of(file), variable, PodCommand::warn));
+        }
+      } catch (IOException e) {
+        warn(e.getMessage() + "; this pod will not follow a rotation of its token");
+      }
+    }
+    return Optional.ofNullable(System.getenv(Environment.BEARER_TOKEN)).map(token -> () -> token);
+  }
+
+  private static void warn(String message) {
+    LoggerFactory.getLogger("io.holdfast.pod").warn("{}", message);
   }
 
   private Config config(List<String> identity) throws ConfigException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.holdfast.cli.cluster.Folders;
@@ -32,6 +33,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pods as processes that live by the rules of a StatefulSet: each has a name and a disk that stay,
@@ -58,6 +60,8 @@ final class LocalStatefulSet implements AutoCloseable {
   private final int network = ThreadLocalRandom.current().nextInt(1, 255);
 
   private int nextAddress = 1;
+  private final AtomicInteger refusalsLeft = new AtomicInteger();
+  private volatile @Nullable String token;
 
   LocalStatefulSet(Path folder) throws IOException {
     this.folder = folder;
@@ -73,7 +77,9 @@ final class LocalStatefulSet implements AutoCloseable {
     String sent = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     int status = 404;
     String body = "{\"kind\":\"Status\",\"code\":404}";
-    if (path.equals("/apis/apps/v1/namespaces/" + NAMESPACE + "/statefulsets/" + NAME)) {
+    if (refusalsLeft.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+      status = 429;
+    } else if (path.equals("/apis/apps/v1/namespaces/" + NAMESPACE + "/statefulsets/" + NAME)) {
       status = 200;
       body =
           "{\"metadata\":{\"annotations\":%s},\"spec\":{\"replicas\":%d},\"status\":{\"replicas\":0}}"
@@ -90,6 +96,27 @@ final class LocalStatefulSet implements AutoCloseable {
       byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
       exchange.sendResponseHeaders(status, bytes.length);
       exchange.getResponseBody().write(bytes);
+    }
+  }
+
+  /** The API server is too busy for so many requests. */
+  void refuseNext(int requests) {
+    refusalsLeft.set(requests);
+  }
+
+  /** Updates the mounted secret, as the kubelet does. Running pods keep their environment. */
+  void setToken(String current) throws IOException, InterruptedException {
+    token = current;
+    String hash = Hashing.sha256().hashString(current, StandardCharsets.UTF_8).toString();
+    Files.writeString(folder.resolve("token"), current);
+    Files.writeString(
+        folder.resolve("principals.json"),
+        """
+        {"principals": [{"name": "operator", "tokenSha256": ["%s"],
+          "permissions": [{"prefix": "", "allow": ["acquire", "read", "admin"]}]}]}"""
+            .formatted(hash));
+    for (Process pod : pods.values()) {
+      SmallDisk.run("sh", "-c", "kill -HUP " + pod.pid());
     }
   }
 
@@ -204,6 +231,19 @@ final class LocalStatefulSet implements AutoCloseable {
               .redirectOutput(
                   ProcessBuilder.Redirect.appendTo(folder.resolve("log-" + ordinal).toFile()));
       pod.environment().keySet().removeIf(name -> name.startsWith("HOLDFAST_"));
+      if (token != null) {
+        pod.environment()
+            .putAll(
+                Map.of(
+                    "HOLDFAST_AUTH_ENABLED",
+                    "true",
+                    "HOLDFAST_AUTH_PRINCIPALS_FILE",
+                    folder.resolve("principals.json").toString(),
+                    "HOLDFAST_BEARER_TOKEN",
+                    token,
+                    "DEFAULT_HOLDFAST_BEARER_TOKEN_FILE",
+                    folder.resolve("token").toString()));
+      }
       pods.put(ordinal, pod.start());
     }
   }
@@ -227,7 +267,7 @@ final class LocalStatefulSet implements AutoCloseable {
             .map(ordinal -> URI.create("http://" + addresses.get(ordinal) + ":7070"))
             .toList(),
         Waits.TIMEOUT,
-        null,
+        token,
         Optional.empty());
   }
 

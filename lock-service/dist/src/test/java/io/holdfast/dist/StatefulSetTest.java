@@ -81,6 +81,26 @@ class StatefulSetTest {
     }
   }
 
+  @Test
+  void aPodLeavesAfterARotationOfItsTokenAndThroughABusyApiServer() throws Exception {
+    try (LocalStatefulSet set = new LocalStatefulSet(folder)) {
+      set.setToken("the-former-token");
+      set.scale(2);
+      assertThat(set.voters(2)).hasSize(2);
+      set.awaitReady();
+      set.setToken("the-current-token");
+      for (int pod : List.of(0, 1)) {
+        await("the pod reloads").until(() -> set.log(pod).contains("reloaded principals"));
+      }
+
+      set.refuseNext(6);
+      set.scale(1);
+
+      assertThat(set.log(1)).contains("429", "has left the cluster");
+      assertThat(set.voters(1)).containsExactly(1);
+    }
+  }
+
   private enum Event {
     RESTART,
     EMPTY_IDENTITY,

@@ -40,6 +40,9 @@ public final class Pod {
   /** A pod that was killed cannot leave by itself. After so long the leader removes it. */
   private static final long GONE_MILLIS = Duration.ofSeconds(30).toMillis();
 
+  /** A stop waits so long for the API server, which is half of the chart's grace period. */
+  private static final Duration API_PATIENCE = Duration.ofSeconds(60);
+
   private static final int GENERATIONS_MAX = 600;
 
   private final Place place;
@@ -138,6 +141,17 @@ public final class Pod {
       leave(leaving.peer());
     }
     end();
+  }
+
+  /** As {@link HoldfastServer#reload}; does nothing while no peer runs. Any thread. */
+  public void reload() {
+    HoldfastServer running;
+    synchronized (this) {
+      running = server;
+    }
+    if (running != null) {
+      running.reload();
+    }
   }
 
   private boolean isClosing(long patienceMillis) throws InterruptedException {
@@ -276,9 +290,11 @@ public final class Pod {
 
   /** A pod that goes for good leaves first, while it still counts for the majority. */
   private void leave(int peer) throws InterruptedException {
+    long answeredNanos = System.nanoTime();
     while (true) {
       try {
         int wanted = set.replicas();
+        answeredNanos = System.nanoTime();
         if (wanted == 0 || place.ordinal() < wanted) {
           return;
         }
@@ -292,8 +308,14 @@ public final class Pod {
         }
         admin(place.ordinal() + 1).removeMember(Integer.toString(peer));
       } catch (IOException unreachable) {
-        LOG.warn("stopping while still a member: {}", unreachable.getMessage());
-        return;
+        if (unreachable instanceof StatefulSet.Refusal
+            || System.nanoTime() - answeredNanos > API_PATIENCE.toNanos()) {
+          LOG.warn("stopping while still a member: {}", unreachable.getMessage());
+          return;
+        }
+        tell("cannot tell yet whether this pod goes for good: " + unreachable);
+        set.reconnect();
+        TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
       } catch (Problem later) {
         tell("cannot leave the cluster yet: " + later.getMessage());
       }

@@ -19,7 +19,10 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the API server of Kubernetes knows about the set of this pod: how many pods are wanted,
@@ -34,11 +37,21 @@ public final class StatefulSet {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final HttpClient http;
+  private final Optional<Supplier<SSLContext>> tls;
   private final URI server;
   private final Path token;
   private final String namespace;
   private final String name;
+  private @Nullable HttpClient http;
+
+  /** A response that a retry would not change, such as those after 'helm uninstall'. */
+  static final class Refusal extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    Refusal(String message) {
+      super(message);
+    }
+  }
 
   /**
    * @param server address of the API server
@@ -47,13 +60,37 @@ public final class StatefulSet {
    */
   public StatefulSet(
       URI server, Optional<SSLContext> tls, Path token, String namespace, String name) {
-    HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(TIMEOUT);
-    tls.ifPresent(client::sslContext);
-    this.http = client.build();
+    this(tls.map(context -> () -> context), server, token, namespace, name);
+  }
+
+  /** As the constructor, but asks for the TLS context before each request. */
+  public static StatefulSet withCurrent(
+      URI server, Optional<Supplier<SSLContext>> tls, Path token, String namespace, String name) {
+    return new StatefulSet(tls, server, token, namespace, name);
+  }
+
+  private StatefulSet(
+      Optional<Supplier<SSLContext>> tls, URI server, Path token, String namespace, String name) {
+    this.tls = tls;
     this.server = server;
     this.token = token;
     this.namespace = namespace;
     this.name = name;
+  }
+
+  /** The next request gets a new connection, which may lead to another API server. */
+  synchronized void reconnect() {
+    http = null;
+  }
+
+  private synchronized HttpClient http() {
+    Optional<SSLContext> trust = tls.map(Supplier::get);
+    if (http == null || (trust.isPresent() && !trust.get().equals(http.sslContext()))) {
+      HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(TIMEOUT);
+      trust.ifPresent(client::sslContext);
+      http = client.build();
+    }
+    return http;
   }
 
   private String founded() {
@@ -160,16 +197,25 @@ public final class StatefulSet {
             request
                 .header("content-type", type)
                 .method(method, BodyPublishers.ofString(HttpApi.text(json))));
-    return http.send(request.build(), BodyHandlers.ofString());
+    try {
+      return http().send(request.build(), BodyHandlers.ofString());
+    } catch (SSLHandshakeException e) {
+      throw new IOException(
+          "the TLS handshake with %s failed: %s. If the API server's certificate lacks that name, pass --api with the address in KUBERNETES_SERVICE_HOST"
+              .formatted(server, e.getMessage()),
+          e);
+    }
   }
 
   private static IOException unexpected(HttpResponse<String> answer) {
-    return new IOException(
+    String text =
         "the API server responded to "
             + answer.request().uri()
             + " with "
             + answer.statusCode()
             + ": "
-            + answer.body());
+            + answer.body();
+    boolean isPassing = answer.statusCode() == 429 || answer.statusCode() >= 500;
+    return isPassing ? new IOException(text) : new Refusal(text);
   }
 }
