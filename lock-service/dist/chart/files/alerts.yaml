@@ -264,3 +264,31 @@ groups:
           summary: A peer-port certificate or CA of {{ $labels.peer }} of {{ $labels.job }} expires in {{ $value | humanizeDuration }}
           description: The other peers cannot reconnect to it once it has expired.
           runbook_url: docs/monitoring.md#holdfastcertificateexpiring
+
+      - alert: HoldfastSecretsFailing
+        expr: holdfast_secrets_failing == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: The files of {{ $labels.keys }}.* on {{ $labels.peer }} of {{ $labels.job }} do not work
+          description: The peer has refused a file, or its certificate fails the check. Its log names the cause. Do not restart it.
+          runbook_url: docs/monitoring.md#holdfastsecretsfailing
+
+      - alert: HoldfastAuditFailing
+        expr: holdfast_audit_file_failing == 1 or increase(holdfast_audit_failures_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Audit records of {{ $labels.peer }} of {{ $labels.job }} do not reach their destination
+          description: The peer's log names the cause, and has the records that the audit file lacks.
+          runbook_url: docs/monitoring.md#holdfastauditfailing
+
+      - alert: HoldfastLogDropped
+        expr: increase(holdfast_log_lines_dropped_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The log of {{ $labels.peer }} of {{ $labels.job }} drops lines
+          description: The reader of its standard error has stalled or ended. The peer goes on serving.
+          runbook_url: docs/monitoring.md#holdfastlogdropped

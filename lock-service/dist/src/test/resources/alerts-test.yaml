@@ -22,6 +22,10 @@ tests:
       - {series: 'holdfast_peer_contended_hold_seconds{job="holdfast-a", peer="peer-1"}', values: 0+10x80}
       - {series: 'holdfast_gateway_certificate_expiry_seconds{job="holdfast-a", peer="peer-1"}', values: 7776000x80}
       - {series: 'holdfast_transport_certificate_expiry_seconds{job="holdfast-a", peer="peer-1"}', values: 0x80}
+      - {series: 'holdfast_secrets_failing{job="holdfast-a", peer="peer-1", keys="tls"}', values: 0x20 1x3 0x56}
+      - {series: 'holdfast_audit_file_failing{job="holdfast-a", peer="peer-1"}', values: 0x80}
+      - {series: 'holdfast_audit_failures_total{job="holdfast-a", peer="peer-1"}', values: 1x80}
+      - {series: 'holdfast_log_lines_dropped_total{job="holdfast-a", peer="peer-1"}', values: 5x80}
       - {series: 'holdfast_storage_disk_size_bytes{job="holdfast-a", peer="peer-1"}', values: 4000000000x80}
       - {series: 'holdfast_storage_commit_seconds_bucket{job="holdfast-a", peer="peer-1", le="0.01"}', values: 0+100x80}
       - {series: 'holdfast_storage_commit_seconds_bucket{job="holdfast-a", peer="peer-1", le="1"}', values: 0+100x80}
@@ -48,6 +52,10 @@ tests:
       - {series: 'holdfast_peer_contended_hold_seconds{job="holdfast-b", peer="peer-1"}', values: 600+15x80}
       - {series: 'holdfast_gateway_certificate_expiry_seconds{job="holdfast-b", peer="peer-1"}', values: 1210000x80}
       - {series: 'holdfast_transport_certificate_expiry_seconds{job="holdfast-b", peer="peer-1"}', values: 1210000x80}
+      - {series: 'holdfast_secrets_failing{job="holdfast-b", peer="peer-1", keys="tls"}', values: 0x20 1x60}
+      - {series: 'holdfast_audit_file_failing{job="holdfast-b", peer="peer-1"}', values: 0x20 1x60}
+      - {series: 'holdfast_audit_failures_total{job="holdfast-b", peer="peer-2"}', values: 0x20 0+1x60}
+      - {series: 'holdfast_log_lines_dropped_total{job="holdfast-b", peer="peer-1"}', values: 0x20 0+1x60}
       - {series: 'holdfast_storage_disk_size_bytes{job="holdfast-b", peer="peer-1"}', values: 4000000000x80}
       - {series: 'holdfast_storage_commit_seconds_bucket{job="holdfast-b", peer="peer-1", le="0.01"}', values: 0+100x20 2000x60}
       - {series: 'holdfast_storage_commit_seconds_bucket{job="holdfast-b", peer="peer-1", le="1"}', values: 0+100x80}
@@ -57,6 +65,9 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples:
+          - {labels: '{alertname="HoldfastAuditFailing"}', value: 2}
+          - {labels: '{alertname="HoldfastLogDropped"}', value: 1}
+          - {labels: '{alertname="HoldfastSecretsFailing"}', value: 1}
           - {labels: '{alertname="HoldfastCertificateExpiring"}', value: 2}
           - {labels: '{alertname="HoldfastDataDamaged"}', value: 1}
           - {labels: '{alertname="HoldfastDataRepaired"}', value: 3}

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
+import io.holdfast.cli.cluster.PeerProcess;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.cli.http.Problem;
 import io.holdfast.client.HoldfastClient;
@@ -25,7 +26,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -238,10 +241,12 @@ class MonitoringTest {
     Path keyStore = secure.resolve("peer.p12");
     Path trustStore = secure.resolve("trust.p12");
     expiring.writeTrustStore(trustStore);
+    Path obstacle = Files.createFile(secure.resolve("trail"));
     ClusterPlan plan =
         ClusterPlan.onFreePorts("secure", secure, 1)
             .with(
                 List.of(
+                    "audit.file = " + obstacle.resolve("audit.jsonl"),
                     "tls.enabled = true",
                     "tls.certificate-file = " + expiring.certificateFile(),
                     "tls.key-file = " + expiring.keyFile(),
@@ -256,10 +261,27 @@ class MonitoringTest {
       cluster.startAll();
       alerts.fires("CertificateExpiring", "port='client'");
       alerts.fires("CertificateExpiring", "port='peer'");
+      alerts.fires("AuditFailing");
+      Files.delete(obstacle);
       Files.delete(keyStore);
+      alerts.fires("SecretsFailing", "keys='peer-tls'");
       Identity.create(secure, "peer", 15).writeTrustStore(trustStore);
-      alerts.clears("CertificateExpiring");
+      alerts.clears("SecretsFailing", "AuditFailing", "CertificateExpiring");
+      failTheLog(cluster.peer(1).orElseThrow(), trustStore, alerts);
       return alerts.seen();
+    }
+  }
+
+  /** Makes the log longer than the peer may write, and has the peer log a reload. */
+  private static void failTheLog(PeerProcess peer, Path secret, QuickAlerts alerts)
+      throws Exception {
+    SmallDisk.run("prlimit", "--pid", Long.toString(peer.pid()), "--fsize=" + (1 << 29));
+    try (RandomAccessFile log = new RandomAccessFile(peer.plan().logFile().toFile(), "rw")) {
+      long length = log.length();
+      log.setLength(1 << 30);
+      alerts.firesOnlyDuring(
+          "LogDropped", () -> Files.setLastModifiedTime(secret, FileTime.from(Instant.now())));
+      log.setLength(length);
     }
   }
 
