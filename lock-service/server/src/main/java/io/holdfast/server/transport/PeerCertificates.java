@@ -105,13 +105,22 @@ final class PeerCertificates {
   private PeerKey requireNoWorse(PeerKey next, Trust trust, PeerId self)
       throws IOException, GeneralSecurityException {
     PeerKey.Flaw flaw = flaw(next, trust, self).orElse(null);
-    if (flaw != null
-        && flaw(inUse.key(), trust, self)
-            .map(own -> flaw.isCertain() && !own.isCertain())
-            .orElse(true)) {
+    if (flaw != null && isWorse(next, flaw, trust, self)) {
       throw new IOException(files.keyStore() + " cannot be used: " + flaw.text());
     }
     return next;
+  }
+
+  private boolean isWorse(PeerKey next, PeerKey.Flaw flaw, Trust trust, PeerId self)
+      throws GeneralSecurityException {
+    X500Principal subject = files.subjects().get(self);
+    boolean inUseWorks = inUse.key().works(trust.managers(), subject);
+    if (inUseWorks != next.works(trust.managers(), subject)) {
+      return inUseWorks;
+    }
+    return flaw(inUse.key(), trust, self)
+        .map(own -> flaw.isCertain() && !own.isCertain())
+        .orElse(true);
   }
 
   private Trust requireCertificate(Trust trust) throws IOException, GeneralSecurityException {

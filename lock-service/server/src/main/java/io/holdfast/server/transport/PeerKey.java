@@ -96,6 +96,19 @@ final class PeerKey {
     }
   }
 
+  /**
+   * Whether links with this key work. Java ignores the dates of a certificate that is itself
+   * trusted.
+   */
+  boolean works(TrustManager[] trusted, @Nullable X500Principal subject) {
+    try {
+      SSLSession session = shakeHands(context(trusted));
+      return subject == null || subject.equals(session.getPeerPrincipal());
+    } catch (GeneralSecurityException | SSLException e) {
+      return false;
+    }
+  }
+
   private Optional<String> ownFlaw(@Nullable X500Principal subject) {
     try {
       if (!hasKey()) {

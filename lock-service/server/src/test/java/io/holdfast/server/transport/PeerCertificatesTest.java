@@ -135,6 +135,18 @@ class PeerCertificatesTest {
     assertThat(daysLeft()).isEqualTo(19);
   }
 
+  /** As when one file is both stores. Java ignores the dates of a certificate that it trusts. */
+  @Test
+  void theOnlyKeyThatIsTrustedIsTakenAndKeptWhateverItsDates() throws Exception {
+    key("expired");
+    trust("expired");
+    certificates.reload(SELF);
+    assertThat(certificates.flaw(SELF)).get().asString().contains("expired at");
+
+    save(empty(), "key.p12");
+    assertThatThrownBy(() -> certificates.reload(SELF)).hasMessageContaining("no private key");
+  }
+
   private long daysLeft() {
     return Duration.between(Instant.now(), Instant.ofEpochSecond(certificates.expirySeconds()))
         .toDays();
