@@ -26,6 +26,9 @@ final class LogQueue extends AsyncAppender {
   /** Logback's own count leaves out the batch that its thread has taken. */
   private final Queue<ILoggingEvent> unwritten = new ArrayDeque<>();
 
+  /** So many of the oldest unwritten events were returned by {@link #flush}. */
+  private int returned;
+
   /**
    * @param writer runs on the queue's thread, and may block
    * @param overflow gets the events for which there is no room
@@ -78,11 +81,15 @@ final class LogQueue extends AsyncAppender {
   private void written() {
     synchronized (unwritten) {
       unwritten.remove();
+      returned = Math.max(0, returned - 1);
       unwritten.notifyAll();
     }
   }
 
-  /** Waits until all is written, and returns what is not when the time is over. */
+  /**
+   * Waits until all is written, and returns what is not when the time is over, each event only
+   * once.
+   */
   List<ILoggingEvent> flush(Duration limit) {
     long endNanos = System.nanoTime() + limit.toNanos();
     synchronized (unwritten) {
@@ -93,7 +100,9 @@ final class LogQueue extends AsyncAppender {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
-      return List.copyOf(unwritten);
+      List<ILoggingEvent> left = unwritten.stream().skip(returned).toList();
+      returned = unwritten.size();
+      return left;
     }
   }
 }

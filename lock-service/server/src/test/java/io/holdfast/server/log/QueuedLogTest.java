@@ -2,6 +2,9 @@ package io.holdfast.server.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import io.holdfast.server.config.LogFormat;
 import io.holdfast.server.config.LogLevel;
 import java.io.ByteArrayOutputStream;
@@ -10,7 +13,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -121,6 +126,23 @@ class QueuedLogTest {
       records += Files.readAllLines(folder.resolve("audit." + rotation)).size();
     }
     assertThat(records).isEqualTo(100 * rotations);
+  }
+
+  /** A peer that fails flushes before its last message, and again in its shutdown hook. */
+  @Test
+  void aRecordThatIsStuckIsHandedOnOnlyOnce() {
+    LogQueue queue =
+        new LogQueue("stuck", new LoggerContext(), event -> reading.join(), event -> {});
+    LoggingEvent record =
+        new LoggingEvent(
+            "", new LoggerContext().getLogger("any"), Level.INFO, "forceRelease", null, null);
+    record.setMDCPropertyMap(Map.of());
+    queue.doAppend(record);
+
+    assertThat(queue.flush(Duration.ZERO)).containsExactly(record);
+    assertThat(queue.flush(Duration.ZERO)).isEmpty();
+    reading.complete(true);
+    queue.stop();
   }
 
   /** The reader stalls until the test asks for the lines. */
