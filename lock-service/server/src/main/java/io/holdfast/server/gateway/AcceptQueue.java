@@ -26,10 +26,15 @@ final class AcceptQueue<C> {
 
   private boolean wasOutOfTurn;
 
-  void add(C connection, String client, long nowNanos) {
+  Entry<C> add(C connection, String client, long nowNanos) {
     Entry<C> entry = new Entry<>(connection, client, nowNanos);
     all.put(connection, entry);
     byClient.computeIfAbsent(client, unused -> new ArrayDeque<>(1)).add(entry);
+    return entry;
+  }
+
+  boolean contains(C connection) {
+    return all.containsKey(connection);
   }
 
   /**

@@ -12,11 +12,13 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,17 +133,26 @@ final class ClientSocket extends NioSocketChannel {
    * only behind its data, which is kept for the pipeline.
    */
   boolean readAhead() {
-    ByteBuffer bytes = ByteBuffer.allocate(READ_BYTES_FIRST);
+    ByteBuffer bytes = early == null ? ByteBuffer.allocate(READ_BYTES_FIRST) : early.compact();
     try {
       int count;
       do {
         count = javaChannel().read(bytes);
       } while (count > 0);
-      early = bytes.flip();
       return count == 0;
     } catch (IOException reset) {
       return false;
+    } finally {
+      early = bytes.flip();
     }
+  }
+
+  /** Before the connection is set up: whether its client is still there, and has sent this text. */
+  boolean hasSent(Pattern text) {
+    return readAhead()
+        && text.matcher(
+                StandardCharsets.ISO_8859_1.decode(Objects.requireNonNull(early).duplicate()))
+            .find();
   }
 
   /** Sends a short response on a connection that will be closed instead of set up. */

@@ -2,9 +2,12 @@ package io.holdfast.server.gateway;
 
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Admission control for new connections: a peer sets them up only as fast as it serves those that
@@ -45,7 +48,15 @@ final class NewConnections {
   /** Clients give up after 10 s. To begin just before that would be work for nothing. */
   static final long WAIT_NANOS_MAX = 8_000_000_000L;
 
+  /**
+   * A stream's client takes a refusal as the sign to keep trying, and silence for an outage. Its 10
+   * s include the time in its own queues and in the kernel's, which is seconds in a burst.
+   */
+  static final long STREAM_WAIT_NANOS_MAX = 4_000_000_000L;
+
   private static final long RECHECK_NANOS = 2_000_000;
+  private static final Pattern STREAM_UPGRADE =
+      Pattern.compile("(?im)^upgrade: *" + StreamHandler.PROTOCOL);
   private static final String REFUSAL =
       "the cluster is overloaded: more clients are connecting than this peer can serve; retry later";
 
@@ -54,6 +65,10 @@ final class NewConnections {
   private final EventLoop acceptor;
   private final Consumer<ClientSocket> setUp;
   private final AcceptQueue<ClientSocket> waiting = new AcceptQueue<>();
+
+  /** The connections that were accepted within {@link #STREAM_WAIT_NANOS_MAX}, the oldest first. */
+  private final Queue<AcceptQueue.Entry<ClientSocket>> recent = new ArrayDeque<>();
+
   private final byte[] refusal;
 
   /** Admitted, and their event loop has not begun another iteration since. */
@@ -82,7 +97,7 @@ final class NewConnections {
 
   void accepted(ClientSocket connection) {
     if (parts.connections().accepted(connection, this::evict)) {
-      waiting.add(connection, connection.client(), System.nanoTime());
+      recent.add(waiting.add(connection, connection.client(), System.nanoTime()));
       admit();
     } else {
       parts.refusedConnection(String.valueOf(connection.remoteAddress()));
@@ -128,6 +143,9 @@ final class NewConnections {
         }
         handOver(next.connection());
       }
+    }
+    if (waiting.size() == 0) {
+      recent.clear();
     }
     parts.metrics().setConnectionsWaiting(waiting.size());
     if (waiting.size() > 0 && inIteration == 0 && !isRecheckScheduled) {
@@ -175,15 +193,26 @@ final class NewConnections {
   }
 
   private void refuseOverdue(long nowNanos) {
+    while (!recent.isEmpty()
+        && nowNanos - recent.element().acceptedNanos() >= STREAM_WAIT_NANOS_MAX) {
+      ClientSocket connection = recent.remove().connection();
+      if (waiting.contains(connection) && connection.hasSent(STREAM_UPGRADE)) {
+        refuseOverdue(connection);
+      }
+    }
     for (var oldest = waiting.oldest();
         oldest != null && nowNanos - oldest.acceptedNanos() >= WAIT_NANOS_MAX;
         oldest = waiting.oldest()) {
-      parts.delayedConnection(waiting.size());
-      parts.metrics().add(GatewayCounter.CONNECTIONS_REFUSED);
-      parts.metrics().add(GatewayCounter.OVERLOADED);
-      waiting.remove(oldest.connection());
-      refuse(oldest.connection());
+      refuseOverdue(oldest.connection());
     }
+  }
+
+  private void refuseOverdue(ClientSocket connection) {
+    parts.delayedConnection(waiting.size());
+    parts.metrics().add(GatewayCounter.CONNECTIONS_REFUSED);
+    parts.metrics().add(GatewayCounter.OVERLOADED);
+    waiting.remove(connection);
+    refuse(connection);
   }
 
   private void refuse(ClientSocket connection) {

@@ -100,6 +100,27 @@ class NewConnectionsTest {
   }
 
   @Test
+  void aStreamHearsOfTheOverloadWhileOlderRequestsGoOnWaiting() throws Exception {
+    settings.connections = 10_000;
+    GatewayHarness harness = harness();
+    fallBehind(harness);
+    int ahead = (int) (NewConnections.STREAM_WAIT_NANOS_MAX / NewConnections.TRICKLE_NANOS);
+    List<Socket> requests = connectUntilWaiting(harness, ahead + 2 * DELAYING);
+    Socket stream = keep(harness.socket());
+    stream
+        .getOutputStream()
+        .write(
+            "GET /v1/stream HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nupgrade: holdfast/1\r\n\r\n"
+                .getBytes(StandardCharsets.US_ASCII));
+
+    assertThat(response(stream)).startsWith("HTTP/1.1 503").contains("\"error\":\"overloaded\"");
+    assertThat(harness.gateway.metrics().connectionsWaiting()).isPositive();
+    for (Socket request : requests.subList(0, ahead + DELAYING / 10)) {
+      assertThat(response(request)).startsWith("HTTP/1.1 200");
+    }
+  }
+
+  @Test
   void anOpeningCountsOncePerConnectionUntilItIsAnsweredOrClosed() throws Exception {
     GatewayHarness harness = harness();
     RawStream first = keep(harness.stream().hello());
