@@ -160,15 +160,25 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
   }
 
   /**
-   * For how long after a lease's end the calm times show the lock as taken. A refusal shows all the
-   * time before it. A later wait adds only its own length, since the client may just be slow.
+   * For how long after a lease's end the lock is shown as taken. A refusal shows all the time
+   * before it. Later waits show only their own length, since the client may just be slow, and add
+   * only to calm time, since a fault may have restarted the lease.
    */
   long takenMillis(long endMillis, List<Span> calmTimes) {
     long refused = Math.max(endMillis, lastRefusal(calmTimes));
-    return calmTimes.stream()
-        .flatMap(calm -> askedIn(calm).stream())
-        .mapToLong(asked -> Math.max(0, asked.toMillis() - Math.max(asked.fromMillis(), refused)))
-        .reduce(refused - endMillis, Long::sum);
+    long inCalm = 0;
+    for (Span calm : calmTimes) {
+      inCalm += millisWithin(calm, endMillis, refused);
+      for (Span asked : askedIn(calm)) {
+        inCalm += millisWithin(asked, refused, NEVER);
+      }
+    }
+    return Math.max(refused - endMillis, inCalm);
+  }
+
+  private static long millisWithin(Span span, long fromMillis, long toMillis) {
+    return Math.max(
+        0, Math.min(span.toMillis(), toMillis) - Math.max(span.fromMillis(), fromMillis));
   }
 
   private long lastRefusal(List<Span> calmTimes) {

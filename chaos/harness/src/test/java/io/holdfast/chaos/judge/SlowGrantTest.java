@@ -54,6 +54,17 @@ class SlowGrantTest extends WrittenRun {
   }
 
   @Test
+  void aWaitDoesNotAddToTheTimeInWhichFaultsRestartedTheLease() throws IOException {
+    grants(0, 15_000);
+    ask(3).fail("NotInTime");
+    grants(15_000, 50_000);
+    OpenOperation slow = ask(3);
+    grants(50_000, 60_000);
+
+    assertThat(verdictAfter(slow, fault("kill", 2, 14))).isEqualTo("valid");
+  }
+
+  @Test
   void anAcquireThatHangsSinceAFaultShowsNothing() throws IOException {
     grants(0, 5_000);
     OpenOperation hung = ask(4);
