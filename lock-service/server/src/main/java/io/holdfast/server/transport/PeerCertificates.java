@@ -118,9 +118,7 @@ final class PeerCertificates {
     if (inUseWorks != next.works(trust.managers(), subject)) {
       return inUseWorks;
     }
-    return flaw(inUse.key(), trust, self)
-        .map(own -> flaw.isCertain() && !own.isCertain())
-        .orElse(true);
+    return flaw.isCertain() || flaw(inUse.key(), trust, self).isEmpty();
   }
 
   private Trust requireCertificate(Trust trust) throws IOException, GeneralSecurityException {

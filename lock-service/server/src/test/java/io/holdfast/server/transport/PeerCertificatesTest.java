@@ -147,6 +147,18 @@ class PeerCertificatesTest {
     assertThatThrownBy(() -> certificates.reload(SELF)).hasMessageContaining("no private key");
   }
 
+  @Test
+  void aStoreWithoutAKeyDoesNotReplaceEvenAnExpiredOne() throws Exception {
+    key("expired");
+    trust("stranger");
+    Path keys = folder.resolve("key.p12");
+    Path trust = folder.resolve("trust.p12");
+    PeerCertificates old = new PeerCertificates(new PeerTls(keys, trust, PASSWORD, Map.of()));
+    Files.copy(trust, keys, StandardCopyOption.REPLACE_EXISTING);
+
+    assertThatThrownBy(() -> old.reload(SELF)).hasMessageContaining("no private key");
+  }
+
   private long daysLeft() {
     return Duration.between(Instant.now(), Instant.ofEpochSecond(certificates.expirySeconds()))
         .toDays();
