@@ -169,7 +169,7 @@ final class StuckLocks {
         Span lease = vacancy.lease(ttl.toMillis());
         long refused = late.get(late.size() - 1).toMillis();
         // The deadline counts from the beginning of a lease.
-        if (vacancy.takenMillis(lease.toMillis(), calm) > deadline - granted) {
+        if (vacancy.isTakenBeyond(lease.toMillis(), deadline - granted, calm)) {
           findings.add(finding(lease, leases, sentence(vacancy.lock(), lease, refused)));
         }
       }

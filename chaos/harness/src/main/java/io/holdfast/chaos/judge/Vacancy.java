@@ -160,12 +160,12 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
   }
 
   /**
-   * For how long after a lease's end the lock is shown as taken. A refusal shows all the time
-   * before it. Later waits show only their own length, since the client may just be slow, and add
-   * only to calm time, since a fault may have restarted the lease.
+   * Whether the lock is shown as taken for longer than this limit after a lease's end. A refusal
+   * shows all the time before it. Later waits show only their own length, since the client may just
+   * be slow, and add only to calm time, since a fault may have restarted the lease.
    */
-  long takenMillis(long endMillis, List<Span> calmTimes) {
-    long refused = Math.max(endMillis, lastRefusal(calmTimes));
+  boolean isTakenBeyond(long endMillis, long limitMillis, List<Span> calmTimes) {
+    long refused = Math.max(endMillis, lastRefusal(calmTimes, limitMillis));
     long inCalm = 0;
     for (Span calm : calmTimes) {
       inCalm += millisWithin(calm, endMillis, refused);
@@ -173,7 +173,7 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
         inCalm += millisWithin(asked, refused, NEVER);
       }
     }
-    return Math.max(refused - endMillis, inCalm);
+    return Math.max(refused - endMillis, inCalm) > limitMillis;
   }
 
   private static long millisWithin(Span span, long fromMillis, long toMillis) {
@@ -181,12 +181,15 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
         0, Math.min(span.toMillis(), toMillis) - Math.max(span.fromMillis(), fromMillis));
   }
 
-  private long lastRefusal(List<Span> calmTimes) {
+  /** A request that was sent before a calm time and has outlasted the limit may have hung. */
+  private long lastRefusal(List<Span> calmTimes, long limitMillis) {
     long last = 0;
     for (Span calm : calmTimes) {
       for (Request request : requests) {
-        if (request.refused() && calm.contains(request.time().fromMillis())) {
-          last = Math.max(last, Math.min(request.time().toMillis(), calm.toMillis()));
+        Span time = request.time();
+        boolean isAnsweredIn = calm.contains(time.toMillis()) && time.millis() <= limitMillis;
+        if (request.refused() && (calm.contains(time.fromMillis()) || isAnsweredIn)) {
+          last = Math.max(last, Math.min(time.toMillis(), calm.toMillis()));
         }
       }
     }
