@@ -50,6 +50,7 @@ class ArchitectureTest {
             "io.holdfast.cli.http.HttpApi",
             // They append lines of a log.
             "io.holdfast.server.log.Logging",
+            "io.holdfast.server.log.AuditFile",
             "io.holdfast.cli.cluster.ChildProcess",
             // It rewrites a local peer's configuration before each start, and has no server code.
             "io.holdfast.cli.cluster.ClusterPlan");
