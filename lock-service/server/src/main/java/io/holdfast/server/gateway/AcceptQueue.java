@@ -3,11 +3,13 @@ package io.holdfast.server.gateway;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,20 +23,19 @@ final class AcceptQueue<C> {
   /** The oldest first. */
   private final Map<C, Entry<C>> all = new LinkedHashMap<>();
 
+  /** Those of {@link #all} that {@link #nextAged} has yet to return, the oldest first. */
+  private final Set<Entry<C>> young = new LinkedHashSet<>();
+
   /** The first client is next. */
   private final Map<String, Queue<Entry<C>>> byClient = new LinkedHashMap<>();
 
   private boolean wasOutOfTurn;
 
-  Entry<C> add(C connection, String client, long nowNanos) {
+  void add(C connection, String client, long nowNanos) {
     Entry<C> entry = new Entry<>(connection, client, nowNanos);
     all.put(connection, entry);
+    young.add(entry);
     byClient.computeIfAbsent(client, unused -> new ArrayDeque<>(1)).add(entry);
-    return entry;
-  }
-
-  boolean contains(C connection) {
-    return all.containsKey(connection);
   }
 
   /**
@@ -54,6 +55,7 @@ final class AcceptQueue<C> {
     Queue<Entry<C>> ofClient = Objects.requireNonNull(byClient.remove(client));
     Entry<C> next = ofClient.remove();
     all.remove(next.connection());
+    young.remove(next);
     if (!ofClient.isEmpty()) {
       byClient.put(client, ofClient);
     }
@@ -74,12 +76,26 @@ final class AcceptQueue<C> {
     return all.isEmpty() ? null : all.values().iterator().next();
   }
 
+  /**
+   * Returns each connection once when it has waited for {@code ageNanos}, the oldest first; null if
+   * there is none. It keeps its place in the queue.
+   */
+  @Nullable C nextAged(long ageNanos, long nowNanos) {
+    Entry<C> first = young.isEmpty() ? null : young.iterator().next();
+    if (first == null || nowNanos - first.acceptedNanos() < ageNanos) {
+      return null;
+    }
+    young.remove(first);
+    return first.connection();
+  }
+
   /** Returns whether the connection was in the queue. */
   boolean remove(C connection) {
     Entry<C> entry = all.remove(connection);
     if (entry == null) {
       return false;
     }
+    young.remove(entry);
     Queue<Entry<C>> ofClient = Objects.requireNonNull(byClient.get(entry.client()));
     ofClient.remove(entry);
     if (ofClient.isEmpty()) {

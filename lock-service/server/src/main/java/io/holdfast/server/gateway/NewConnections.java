@@ -2,8 +2,6 @@ package io.holdfast.server.gateway;
 
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -65,10 +63,6 @@ final class NewConnections {
   private final EventLoop acceptor;
   private final Consumer<ClientSocket> setUp;
   private final AcceptQueue<ClientSocket> waiting = new AcceptQueue<>();
-
-  /** The connections that were accepted within {@link #STREAM_WAIT_NANOS_MAX}, the oldest first. */
-  private final Queue<AcceptQueue.Entry<ClientSocket>> recent = new ArrayDeque<>();
-
   private final byte[] refusal;
 
   /** Admitted, and their event loop has not begun another iteration since. */
@@ -97,7 +91,7 @@ final class NewConnections {
 
   void accepted(ClientSocket connection) {
     if (parts.connections().accepted(connection, this::evict)) {
-      recent.add(waiting.add(connection, connection.client(), System.nanoTime()));
+      waiting.add(connection, connection.client(), System.nanoTime());
       admit();
     } else {
       parts.refusedConnection(String.valueOf(connection.remoteAddress()));
@@ -143,9 +137,6 @@ final class NewConnections {
         }
         handOver(next.connection());
       }
-    }
-    if (waiting.size() == 0) {
-      recent.clear();
     }
     parts.metrics().setConnectionsWaiting(waiting.size());
     if (waiting.size() > 0 && inIteration == 0 && !isRecheckScheduled) {
@@ -193,11 +184,11 @@ final class NewConnections {
   }
 
   private void refuseOverdue(long nowNanos) {
-    while (!recent.isEmpty()
-        && nowNanos - recent.element().acceptedNanos() >= STREAM_WAIT_NANOS_MAX) {
-      ClientSocket connection = recent.remove().connection();
-      if (waiting.contains(connection) && connection.hasSent(STREAM_UPGRADE)) {
-        refuseOverdue(connection);
+    for (var aged = waiting.nextAged(STREAM_WAIT_NANOS_MAX, nowNanos);
+        aged != null;
+        aged = waiting.nextAged(STREAM_WAIT_NANOS_MAX, nowNanos)) {
+      if (aged.hasSent(STREAM_UPGRADE)) {
+        refuseOverdue(aged);
       }
     }
     for (var oldest = waiting.oldest();

@@ -52,6 +52,20 @@ class AcceptQueueTest {
         .containsExactly("m1", "a1", "n1", "b1", "n2", "c1", "n3", "n4");
   }
 
+  @Test
+  void aConnectionAgesOnceAndOnlyWhileItWaits() {
+    add("a1", "b1", "c1");
+    queue.add("d1", "d", 5);
+    assertThat(takeAll("a"::equals)).containsExactly("a1");
+    queue.remove("b1");
+
+    assertThat(queue.nextAged(10, 9)).isNull();
+    assertThat(queue.nextAged(10, 10)).isEqualTo("c1");
+    assertThat(queue.nextAged(10, 14)).isNull();
+    assertThat(queue.nextAged(10, 15)).isEqualTo("d1");
+    assertThat(takeAll(client -> true)).containsExactly("c1", "d1");
+  }
+
   private void add(String... connections) {
     for (String connection : connections) {
       queue.add(connection, connection.substring(0, 1), 0);
