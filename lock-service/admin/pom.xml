@@ -30,4 +30,16 @@
       <artifactId>picocli</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>../dist/bin</directory>
+        <includes>
+          <include>holdfast-cluster</include>
+        </includes>
+        <targetPath>io/holdfast/cli/cluster</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -12,9 +14,14 @@ import java.util.stream.Collectors;
  *
  * @param directory holds one folder per peer: its configuration, its data and its log
  * @param settings further configuration for every peer, as {@code key = value} lines
+ * @param secrets empty for a cluster without TLS and principals
  */
 public record ClusterPlan(
-    String clusterId, Path directory, List<PeerPlan> peers, List<String> settings) {
+    String clusterId,
+    Path directory,
+    List<PeerPlan> peers,
+    List<String> settings,
+    Optional<ClusterSecrets> secrets) {
 
   /** The address every local peer binds and is reached at. */
   static final String HOST = "127.0.0.1";
@@ -40,6 +47,12 @@ public record ClusterPlan(
     public Path dataDirectory() {
       return directory.resolve("data");
     }
+  }
+
+  /** A plan without TLS and principals. */
+  public ClusterPlan(
+      String clusterId, Path directory, List<PeerPlan> peers, List<String> settings) {
+    this(clusterId, directory, peers, settings, Optional.empty());
   }
 
   /** Peers 1 to {@code count} on consecutive ports. */
@@ -68,7 +81,14 @@ public record ClusterPlan(
   public ClusterPlan with(List<String> moreSettings) {
     List<String> all = new ArrayList<>(settings);
     all.addAll(moreSettings);
-    return new ClusterPlan(clusterId, directory, peers, List.copyOf(all));
+    return new ClusterPlan(clusterId, directory, peers, List.copyOf(all), secrets);
+  }
+
+  /** The same plan with TLS on both ports and principals, whose files it generates. */
+  public ClusterPlan secured() throws IOException {
+    ClusterSecrets generated =
+        ClusterSecrets.generate(directory, Collections.nCopies(peers.size(), HOST));
+    return new ClusterPlan(clusterId, directory, peers, settings, Optional.of(generated));
   }
 
   public List<String> clientAddresses() {
@@ -97,12 +117,16 @@ public record ClusterPlan(
     Files.createDirectories(peer.directory());
     Path file = peer.configurationFile();
     String text = configurationOf(peer);
+    if (secrets.isPresent()) {
+      secrets.get().certify(peer.id(), HOST);
+      text = String.join("\n", secrets.get().lines(peer.id())) + "\n" + text;
+    }
     if (!Files.exists(file) || !Files.readString(file).equals(text)) {
       Files.writeString(file, text);
     }
   }
 
-  /** The text of one peer's configuration file. */
+  /** The text of one peer's configuration file, without the keys of its secrets. */
   public String configurationOf(PeerPlan peer) {
     String members =
         peers.stream()

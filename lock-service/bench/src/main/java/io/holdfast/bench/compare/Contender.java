@@ -60,6 +60,13 @@ record Contender(
               true,
               Requirement.nothing()),
           pairs(
+              "holdfast-secured",
+              "Holdfast, secured",
+              FSYNC,
+              "io.holdfast.bench.holdfast.Holdfast$Secured",
+              true,
+              Requirement.nothing()),
+          pairs(
               "zookeeper",
               "ZooKeeper",
               FSYNC,
@@ -111,6 +118,9 @@ record Contender(
               Requirement.libraries("sofa-jraft")));
 
   static final Contender HOLDFAST = parse("holdfast");
+
+  /** Runs only if {@code --systems} names it. */
+  static final Contender SECURED = parse("holdfast-secured");
 
   /** The build that {@code --baseline} names. */
   static final Contender BASELINE =

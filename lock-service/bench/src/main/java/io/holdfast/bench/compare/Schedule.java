@@ -45,7 +45,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
   private void cold() {
     List<Contender> builds =
         contenders.stream()
-            .filter(List.of(Contender.HOLDFAST, Contender.BASELINE)::contains)
+            .filter(List.of(Contender.HOLDFAST, Contender.BASELINE, Contender.SECURED)::contains)
             .toList();
     for (int start = 1; start <= plan.trials().starts(); start++) {
       for (Load load : plan.pairs()) {

@@ -8,9 +8,11 @@ import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.Members;
 import io.holdfast.bench.worker.ServerCertificate;
 import io.holdfast.cli.cluster.ClusterPlan;
+import io.holdfast.cli.cluster.ClusterSecrets;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.PeerProcess;
 import io.holdfast.cli.http.AdminClient;
+import io.holdfast.cli.http.ClientAccess;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.ClientListener;
@@ -20,15 +22,12 @@ import io.holdfast.client.Lease;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +45,8 @@ public final class Holdfast implements LockSystem {
   private static final String NO_SHARES = "limit.share-percent = 100";
 
   private final LocalCluster cluster;
-  private final Optional<ServerCertificate> tls;
+  private final ClientAccess operator;
+  private final ClientAccess application;
   private final AdminClient anyPeer;
   private final DelayProxy proxy = new DelayProxy();
   private final HeldLocks heldLocks = new HeldLocks();
@@ -54,21 +54,22 @@ public final class Holdfast implements LockSystem {
 
   private Holdfast(Path directory, int peers, List<String> settings, List<String> jvmOptions)
       throws IOException {
-    this(directory, peers, settings, jvmOptions, Optional.empty());
+    this(plan(directory, peers, settings), jvmOptions, ClientAccess.PLAIN, ClientAccess.PLAIN);
   }
 
   private Holdfast(
-      Path directory,
-      int peers,
-      List<String> settings,
-      List<String> jvmOptions,
-      Optional<ServerCertificate> tls)
+      ClusterPlan plan, List<String> jvmOptions, ClientAccess operator, ClientAccess application)
       throws IOException {
-    this.tls = tls;
-    ClusterPlan plan = ClusterPlan.onFreePorts("compare", directory, peers).with(settings);
+    this.operator = operator;
+    this.application = application;
     this.cluster =
         LocalCluster.launchedBy(Path.of(System.getProperty("holdfast.launcher")), plan, jvmOptions);
     this.anyPeer = admin(plan.clientAddresses(), PATIENCE);
+  }
+
+  private static ClusterPlan plan(Path directory, int peers, List<String> settings)
+      throws IOException {
+    return ClusterPlan.onFreePorts("compare", directory, peers).with(settings);
   }
 
   /** Starts three peers with the default settings. */
@@ -84,6 +85,16 @@ public final class Holdfast implements LockSystem {
       Holdfast system = behindProxy(directory, members, Duration.ZERO, List.of());
       system.isInZones = true;
       return system;
+    }
+  }
+
+  /** Starts three peers with TLS on both ports and principals, as an installation has them. */
+  public static final class Secured implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws IOException, InterruptedException {
+      ClusterPlan plan = plan(directory, MEMBERS, List.of()).secured();
+      ClusterSecrets secrets = plan.secrets().orElseThrow();
+      return new Holdfast(plan, List.of(), secrets.operator(), secrets.application()).started();
     }
   }
 
@@ -158,7 +169,8 @@ public final class Holdfast implements LockSystem {
     settings.add("tls.enabled = true");
     settings.add("tls.certificate-file = " + own.certificate());
     settings.add("tls.key-file = " + own.key());
-    return new Holdfast(directory, MEMBERS, settings, List.of(), Optional.of(own)).started();
+    ClientAccess access = ClientAccess.trusting(own.certificate(), Optional.empty());
+    return new Holdfast(plan(directory, MEMBERS, settings), List.of(), access, access).started();
   }
 
   private static Holdfast delayed(Path directory, String... more)
@@ -218,38 +230,19 @@ public final class Holdfast implements LockSystem {
         HoldfastClient.builder()
             .endpoints(addresses.toArray(new String[0]))
             .listener(new ClientListener() {});
-    tls.ifPresent(it -> builder.tlsFiles(it.certificate()));
+    application.caFile().ifPresent(builder::tlsFiles);
+    application.token().ifPresent(builder::bearerToken);
     return builder;
   }
 
   private AdminClient admin(List<String> addresses, Duration timeout) {
-    return new AdminClient(http(addresses, timeout));
-  }
-
-  private URI endpoint(String address) {
-    return URI.create((tls.isEmpty() ? "http://" : "https://") + address);
-  }
-
-  private HttpApi http(List<String> addresses, Duration timeout) {
-    List<URI> endpoints = addresses.stream().map(this::endpoint).toList();
-    return new HttpApi(endpoints, timeout, null, tls.map(Holdfast::trusting));
-  }
-
-  private static SSLContext trusting(ServerCertificate certificate) {
-    try {
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(certificate.open());
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
-    } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalStateException("the peers' certificate cannot be read", e);
-    }
+    return new AdminClient(operator.http(addresses, timeout));
   }
 
   @Override
   public String version() {
-    return System.getProperty("holdfast.build");
+    String build = System.getProperty("holdfast.build");
+    return cluster.plan().secrets().isPresent() ? build + ", secured" : build;
   }
 
   @Override
@@ -312,8 +305,8 @@ public final class Holdfast implements LockSystem {
   @Override
   public void restart(int member) throws IOException, InterruptedException {
     PeerProcess peer = cluster.start(member + 1);
-    URI endpoint = endpoint(peer.plan().clientAddress());
-    HttpApi http = http(List.of(peer.plan().clientAddress()), PROBE_TIMEOUT);
+    URI endpoint = operator.endpoint(peer.plan().clientAddress());
+    HttpApi http = operator.http(List.of(peer.plan().clientAddress()), PROBE_TIMEOUT);
     peer.await(
         "the next peer may stop",
         PATIENCE,

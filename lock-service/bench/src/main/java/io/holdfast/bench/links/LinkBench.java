@@ -1,11 +1,14 @@
 package io.holdfast.bench.links;
 
+import io.holdfast.cli.cluster.ClusterSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,12 +40,19 @@ public final class LinkBench implements Callable<Integer> {
   @Option(names = "--etcd", description = "Measure the etcd on the path instead.")
   private boolean etcd;
 
+  @Option(
+      names = "--secured",
+      description =
+          "Give Holdfast TLS on both ports and principals, as holdfast-cluster generates them.")
+  private boolean secured;
+
   @Option(names = "--kilobits", split = ",", description = "The rates, per second.")
   private List<Integer> rates = List.of(1_000, 10_000, 100_000);
 
   @Option(names = "--delays", split = ",", description = "The delays each way, in milliseconds.")
   private List<Integer> delays = List.of(1, 50, 200);
 
+  private Optional<ClusterSecrets> secrets = Optional.empty();
   private boolean missed;
 
   /** One catch-up, beside a plain copy of its data over the same link. */
@@ -82,6 +92,15 @@ public final class LinkBench implements Callable<Integer> {
     if (rates.stream().anyMatch(it -> it < 1) || delays.stream().anyMatch(it -> it < 0)) {
       return refuse("--kilobits must be at least 1, and --delays at least 0");
     }
+    if (secured && etcd) {
+      return refuse("--secured cannot be combined with --etcd");
+    }
+    if (secured) {
+      List<String> hosts =
+          IntStream.rangeClosed(1, LinkedCluster.FAR).mapToObj(LinkedCluster::clientHost).toList();
+      secrets = Optional.of(ClusterSecrets.generate(directory, hosts));
+      System.out.println("Secured: TLS on both ports, and principals.\n");
+    }
     Link link = new Link(checkout);
     System.out.println(
         "| kbit/s | ms | Log | Bytes / data | Seconds / copy / goal | Snapshot | Bytes / data | Seconds / copy / goal |");
@@ -101,7 +120,8 @@ public final class LinkBench implements Callable<Integer> {
     // Four seconds of the link, and 16 MB at most.
     int entries =
         (int) Math.max(1, Math.min(500L * kilobits, 16_000_000) / LinkedCluster.ENTRY_BYTES);
-    try (LinkedCluster cluster = etcd ? new LinkedEtcd() : new LinkedHoldfast(launcher, entries)) {
+    try (LinkedCluster cluster =
+        etcd ? new LinkedEtcd() : new LinkedHoldfast(launcher, entries, secrets)) {
       cluster.start(
           directory.toAbsolutePath().resolve(kilobits + "-" + delayMillis), electionMillis);
       Thread.sleep(SETTLE_MILLIS);

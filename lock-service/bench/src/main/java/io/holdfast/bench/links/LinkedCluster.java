@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.cluster.ChildProcess;
+import io.holdfast.cli.http.ClientAccess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,9 +30,16 @@ abstract class LinkedCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final ClientAccess access;
+  private final HttpClient http;
   private final List<ChildProcess> members = new ArrayList<>();
+
+  LinkedCluster(ClientAccess access) {
+    this.access = access;
+    HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    access.tls().ifPresent(builder::sslContext);
+    this.http = builder.build();
+  }
 
   /** The shortest election timeout is given; the longest is twice that. */
   abstract List<String> command(int member, Path directory, int electionMillis) throws IOException;
@@ -74,6 +82,11 @@ abstract class LinkedCluster implements AutoCloseable {
     return (member == FAR ? Link.FAR : Link.NEAR) + ":" + (7_800 + member);
   }
 
+  /** Clients do not use the link. */
+  static String clientHost(int member) {
+    return member == FAR ? Link.FAR_DIRECT : Link.NEAR;
+  }
+
   static int clientPort(int member) {
     return 7_070 + member;
   }
@@ -104,10 +117,11 @@ abstract class LinkedCluster implements AutoCloseable {
                     && Double.parseDouble(line.substring(line.lastIndexOf(' '))) > 0);
   }
 
-  private static HttpRequest.Builder request(int member, String path) {
-    String host = member == FAR ? Link.FAR_DIRECT : Link.NEAR;
-    return HttpRequest.newBuilder(URI.create("http://" + host + ":" + clientPort(member) + path))
-        .timeout(TIMEOUT);
+  private HttpRequest.Builder request(int member, String path) {
+    URI uri = access.endpoint(clientHost(member) + ":" + clientPort(member)).resolve(path);
+    HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(TIMEOUT);
+    access.token().ifPresent(token -> request.header("authorization", "Bearer " + token));
+    return request;
   }
 
   private byte[] send(HttpRequest.Builder request) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.holdfast.bench.links;
 
+import io.holdfast.cli.http.ClientAccess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +16,10 @@ final class LinkedEtcd extends LinkedCluster {
   private static final int ENTRIES_KEPT = 5_000;
 
   private final Random random = new Random(1);
+
+  LinkedEtcd() {
+    super(ClientAccess.PLAIN);
+  }
 
   @Override
   List<String> command(int member, Path directory, int electionMillis) {

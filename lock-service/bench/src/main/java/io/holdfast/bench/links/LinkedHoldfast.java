@@ -1,11 +1,15 @@
 package io.holdfast.bench.links;
 
+import io.holdfast.cli.cluster.ClusterSecrets;
+import io.holdfast.cli.http.ClientAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
@@ -16,13 +20,16 @@ final class LinkedHoldfast extends LinkedCluster {
   private static final int ENTRIES_PER_SESSION = 100;
 
   private final Path launcher;
+  private final Optional<ClusterSecrets> secrets;
   private final int snapshotEntries;
   private final Random random = new Random(1);
   private long session;
   private int written;
 
   /** The log has room for so many calls of {@link #writeEntry}. */
-  LinkedHoldfast(Path launcher, int entries) {
+  LinkedHoldfast(Path launcher, int entries, Optional<ClusterSecrets> secrets) {
+    super(secrets.map(ClusterSecrets::operator).orElse(ClientAccess.PLAIN));
+    this.secrets = secrets;
     this.launcher = launcher;
     this.snapshotEntries = 2 * entries + 100; // A peer takes its first snapshot early.
   }
@@ -34,18 +41,22 @@ final class LinkedHoldfast extends LinkedCluster {
       peers.add(each + "=" + peerAddress(each) + ":" + clientPort(each));
     }
     List<String> settings =
+        new ArrayList<>(
+            secrets.isPresent()
+                ? secrets.get().lines(member)
+                : List.of("peer.trust-network = true"));
+    settings.addAll(
         List.of(
             "cluster.id = links",
             "cluster.peers = " + peers,
             "peer.id = " + member,
             "cluster.found = " + (member == 1),
-            "peer.trust-network = true",
             "client.bind-host = 0.0.0.0",
             "data.dir = " + directory.resolve("data-" + member),
             "raft.election-timeout-min-millis = " + electionMillis,
             "raft.election-timeout-max-millis = " + 2 * electionMillis,
             "snapshot.log-entries = " + snapshotEntries,
-            "snapshot.entries-kept = 0");
+            "snapshot.entries-kept = 0"));
     Path file = Files.write(directory.resolve(member + ".properties"), settings);
     return List.of(launcher.toString(), "server", "--config", file.toString());
   }
