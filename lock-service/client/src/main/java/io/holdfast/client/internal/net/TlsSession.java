@@ -21,6 +21,10 @@ final class TlsSession {
   /** Accepted and not yet encrypted, because the handshake is not done; ready to be read. */
   private ByteBuffer plainOut = ByteBuffer.allocate(0);
 
+  // The engine wants room for a whole record, which would cost more to allocate than to encrypt.
+  private ByteBuffer sealedOut = ByteBuffer.allocate(0);
+  private ByteBuffer plainIn = ByteBuffer.allocate(0);
+
   private boolean working;
 
   /** Whether decryption stopped for the handshake, and not for lack of bytes. */
@@ -44,10 +48,14 @@ final class TlsSession {
             || message.contains("unknown_ca"));
   }
 
-  /** Takes bytes to send; returns the encrypted bytes that can be sent now, handshake included. */
+  /**
+   * Takes bytes to send; returns the encrypted bytes that can be sent now, handshake included. The
+   * next call overwrites them.
+   */
   ByteBuffer wrap(ByteBuffer plain) throws SSLException {
     plainOut = joined(plainOut, plain);
-    ByteBuffer sealed = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+    sealedOut = emptied(sealedOut, engine.getSession().getPacketBufferSize());
+    ByteBuffer sealed = sealedOut;
     while (!working && (plainOut.hasRemaining() || needsWrap())) {
       SSLEngineResult result = engine.wrap(plainOut, sealed);
       if (result.getStatus() == Status.BUFFER_OVERFLOW) {
@@ -60,10 +68,11 @@ final class TlsSession {
     return sealed.flip();
   }
 
-  /** Takes received bytes; returns their decrypted content. */
+  /** Takes received bytes; returns their decrypted content, which the next call overwrites. */
   ByteBuffer unwrap(ByteBuffer sealed) throws SSLException {
     sealedIn = joined(sealedIn, sealed);
-    ByteBuffer plain = ByteBuffer.allocate(engine.getSession().getApplicationBufferSize());
+    plainIn = emptied(plainIn, engine.getSession().getApplicationBufferSize());
+    ByteBuffer plain = plainIn;
     stopped = true;
     while (!working && sealedIn.hasRemaining() && !needsWrap() && !needsWork()) {
       SSLEngineResult result = engine.unwrap(sealedIn, plain);
@@ -118,6 +127,10 @@ final class TlsSession {
 
   private boolean needsWork() {
     return engine.getHandshakeStatus() == HandshakeStatus.NEED_TASK;
+  }
+
+  private static ByteBuffer emptied(ByteBuffer used, int capacity) {
+    return used.capacity() < capacity ? ByteBuffer.allocate(capacity) : used.clear();
   }
 
   private static ByteBuffer larger(ByteBuffer full, int more) {
