@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.SocketChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -213,8 +214,8 @@ final class PeerCertificates {
     return new org.jgroups.util.DefaultSocketFactory(
         inUse.context().getSocketFactory(), new Listening()) {
       @Override
-      public Socket createSocket(String service) {
-        return new TurnTakingSocket();
+      public Socket createSocket(String service) throws IOException {
+        return SocketChannel.open().socket();
       }
     };
   }

@@ -4,6 +4,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Objects;
 import javax.net.ssl.SSLSocket;
 import org.jgroups.blocks.cs.TcpBaseServer;
 import org.jgroups.blocks.cs.TcpConnection;
@@ -11,10 +13,11 @@ import org.jgroups.stack.IpAddress;
 import org.jgroups.util.Util;
 import org.jspecify.annotations.Nullable;
 
-/** A connection under TLS, with blocking writes: only the bundler thread of this peer waits. */
+/** A connection under TLS. Only the bundler thread of this peer waits for the network. */
 final class TlsPeerConnection extends TcpConnection implements PeerConnection {
   private final PeerLink link;
   private final PeerCertificates certificates;
+  private volatile @Nullable TurnTakingSocket plain;
   private volatile @Nullable SSLSocket secured;
   private volatile boolean shakingHands;
   private volatile boolean established;
@@ -36,16 +39,17 @@ final class TlsPeerConnection extends TcpConnection implements PeerConnection {
   @Override
   public void open() throws Exception {
     shakingHands = true;
-    sock.setSoLinger(true, 0); // Else a close under TLS waits for a blocked write.
+    sock.setSoLinger(true, 0); // A close discards what is unsent.
     connect(peer_addr, false);
-    SSLSocket tls = certificates.secure(sock);
+    TurnTakingSocket below = new TurnTakingSocket(sock.getChannel());
+    plain = below;
+    SSLSocket tls = certificates.secure(below);
     secured = tls;
     tls.startHandshake();
     certificates.require(tls, link.peer());
-    TurnTakingSocket plain = (TurnTakingSocket) sock;
-    out = super.createDataOutputStream(plain.inTurn(tls.getOutputStream()));
+    out = super.createDataOutputStream(below.inTurn(tls.getOutputStream()));
     // No buffer: one that is closed during a read fails in a way that JGroups logs as a fault.
-    in = new DataInputStream(plain.inTurn(tls.getInputStream()));
+    in = new DataInputStream(below.inTurn(tls.getInputStream()));
     shakingHands = false;
     established = true;
     start(); // reads, to notice when the other side closes
@@ -53,7 +57,7 @@ final class TlsPeerConnection extends TcpConnection implements PeerConnection {
 
   /** JGroups asks for this before the handshake, when nothing may be written. */
   @Override
-  protected DataOutputStream createDataOutputStream(OutputStream plain) {
+  protected DataOutputStream createDataOutputStream(OutputStream unsecured) {
     return new DataOutputStream(OutputStream.nullOutputStream());
   }
 
@@ -62,7 +66,7 @@ final class TlsPeerConnection extends TcpConnection implements PeerConnection {
     if (secured != null && !disowned) {
       link.securedBroke();
     }
-    Util.close(secured);
+    Util.close(secured, plain);
     super.doClose();
   }
 
@@ -73,18 +77,38 @@ final class TlsPeerConnection extends TcpConnection implements PeerConnection {
 
   @Override
   public void write(byte[] bytes, int offset, int length) throws Exception {
-    locklessSend(bytes, offset, length);
+    send_lock.lock();
+    try {
+      locklessSend(bytes, offset, length);
+    } finally {
+      send_lock.unlock();
+    }
   }
 
-  /** A write under TLS may block, so it is left to the bundler thread. */
+  /** Takes no more than one record, because the caller has to encrypt it. */
   @Override
-  public Taken offer(byte[] bytes, int length) {
-    return Taken.NOTHING;
+  public Taken offer(byte[] bytes, int length) throws IOException {
+    TurnTakingSocket below = plain;
+    SSLSocket tls = secured;
+    int packetBytes = Integer.BYTES + length;
+    if (!established
+        || below == null
+        || tls == null
+        || packetBytes > ConnectionEvents.PART_BYTES
+        || !send_lock.tryLock()) {
+      return Taken.NOTHING;
+    }
+    try {
+      byte[] packet = ByteBuffer.allocate(packetBytes).putInt(length).put(bytes, 0, length).array();
+      return below.offer(tls.getOutputStream(), packet);
+    } finally {
+      send_lock.unlock();
+    }
   }
 
   @Override
-  public void finish() {
-    // Nothing was begun.
+  public void finish() throws IOException {
+    Objects.requireNonNull(plain).awaitSent();
   }
 
   @Override
