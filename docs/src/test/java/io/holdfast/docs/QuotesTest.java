@@ -16,7 +16,7 @@ class QuotesTest {
   private static final Pattern QUOTE = Pattern.compile("(?ms)^```(?:java quote|sql)\n(.*?)^```$");
   private static final Pattern OWN_VERSION =
       Pattern.compile(
-          "<artifactId>holdfast(?:-[a-z]+)*</artifactId>\\s*<version>([^<]+)</version>");
+          "(?:<artifactId>holdfast[a-z-]*</artifactId>\\s*<version>|:holdfast-[a-z-]+:)([^<\"]+)");
 
   /** Where the quoted code lives: projects that the integration server runs, tests and scripts. */
   private static final List<String> SOURCES = List.of("docs/examples", "lock-service/integrations");
