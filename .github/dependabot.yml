@@ -7,6 +7,8 @@ updates:
     groups:
       patches:
         update-types: [patch]
+        # Each update of JGroups needs the comparison of sources that pom.xml describes.
+        exclude-patterns: ["org.jgroups:jgroups"]
     ignore:
       # The log store relies on the file layout of this version.
       - dependency-name: org.mapdb:*
