@@ -1073,7 +1073,8 @@
               <!-- Central limits the number of files that a publisher uploads. -->
               <checksums>required</checksums>
               <autoPublish>true</autoPublish>
-              <waitUntil>published</waitUntil>
+              <!-- Publishing can outlast the plugin's 30 minutes, so the release workflow waits for it. -->
+              <waitUntil>validated</waitUntil>
             </configuration>
           </plugin>
         </plugins>

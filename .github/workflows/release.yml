@@ -55,6 +55,8 @@ jobs:
         run: |
           source .ci/tools
           use_release_maven
+          # Central accepts a version once, and may have finished an upload after an earlier attempt gave up.
+          if .ci/on-central; then exit 0; fi
           mvn -B -ntp -T 1 -Prelease,central deploy -DskipTests
       - name: Keep the lists of parts
         continue-on-error: true
@@ -62,17 +64,19 @@ jobs:
         with:
           name: sbom
           path: "**/target/bom.json"
-  # Central accepts a version once, so what follows the upload can be run again alone.
+  # What follows the upload can be run again alone.
   announce:
     needs: publish
     runs-on: ubuntu-24.04
-    timeout-minutes: 10
+    timeout-minutes: 130
     permissions:
       contents: write
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - name: Wait until Maven Central serves the jars
+        run: .ci/on-central 120
       - name: Publish the files and tag the Go module
         env:
           GH_TOKEN: ${{ github.token }}
