@@ -92,6 +92,8 @@ monitoring:
   dashboard: false
   # Where the pages of docs/ are served; the links of the alerts begin with it.
   documents: ""
+  # Where the manual's site is served, such as https://example.org/manual/; the links lead there instead.
+  manual: ""
   labels: {}
 
 # Peers on one node fail together. 'hard' keeps a pod waiting for a node of its own, 'soft' prefers one.

@@ -52,7 +52,11 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- .Files.Get "files/alerts.yaml" | replace "runbook_url: docs/" (printf "runbook_url: %sdocs/" .Values.monitoring.documents) | nindent 2 }}
+  {{- $runbooks := printf "%sdocs/monitoring.md" .Values.monitoring.documents }}
+  {{- with .Values.monitoring.manual }}
+  {{- $runbooks = printf "%s/monitoring.html" (trimSuffix "/" .) }}
+  {{- end }}
+  {{- .Files.Get "files/alerts.yaml" | replace "runbook_url: docs/monitoring.md" (printf "runbook_url: %s" $runbooks) | nindent 2 }}
 {{- end }}
 {{- if .Values.monitoring.dashboard }}
 ---

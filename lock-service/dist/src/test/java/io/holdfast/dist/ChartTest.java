@@ -405,6 +405,18 @@ class ChartTest {
   }
 
   @Test
+  void alertsLeadToTheManualsSiteIfItIsServed() throws IOException {
+    TemplateCommand template =
+        template(CHART, "shop", "locks")
+            .set("monitoring.rules", "true")
+            .set("monitoring.manual", "https://example.org/manual/");
+
+    assertThat(template.call())
+        .contains("runbook_url: https://example.org/manual/monitoring.html#holdfastnoleader")
+        .doesNotContain("monitoring.md#");
+  }
+
+  @Test
   void theRootOfTheContainerIsReadOnlyAndThePeerHasNoPrivilege() throws IOException {
     var security = Use.PLAIN.peer().getSecurityContext();
     assertThat(security.getReadOnlyRootFilesystem()).isTrue();

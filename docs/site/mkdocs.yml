@@ -1,0 +1,126 @@
+# The manual as a site; docs/site/build builds it. Its pages request nothing from other hosts, so there is no
+# 'repo_url', no web font and no 'offline' plugin.
+site_name: Holdfast
+site_description: A distributed lock and lease service, with a chaos harness and a linearizability checker
+docs_dir: ..
+site_dir: ../../target/site
+use_directory_urls: false
+exclude_docs: |
+  /site/
+  /src/
+  /pom.xml
+  target/
+  *.sh
+  /examples/*
+  !/examples/README.md
+  /spec/*
+  !/spec/README.md
+hooks: [pages.py]
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+theme:
+  name: material
+  font: false
+  icon:
+    logo: material/lock
+  features: [content.code.copy, navigation.footer, navigation.tabs, navigation.sections, navigation.top, search.highlight]
+  palette:
+    - {media: "(prefers-color-scheme: light)", scheme: default, primary: blue grey}
+    - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: blue grey}
+plugins:
+  - search:
+      separator: '[\s\-,:!=\[\]()"`/]+'
+      pipeline: [trimmer, stopWordFilter, stemmer]
+markdown_extensions:
+  - pymdownx.superfences
+  - tables
+  - toc:
+      permalink: true
+      slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}
+nav:
+  - Overview:
+      - README.md
+      - guarantees.md
+      - comparison.md
+      - glossary.md
+      - Performance:
+          - performance.md
+          - generated/performance.md
+          - generated/performance-burst.md
+          - generated/performance-zones.md
+      - Evidence:
+          - evidence.md
+          - generated/nightly.md
+          - generated/chaos-comparison.md
+          - generated/planted-bugs.md
+  - Take locks:
+      - Tutorials:
+          - tutorials/protect-an-update.md
+          - tutorials/scheduled-job.md
+      - Clients:
+          - client.md
+          - python.md
+          - go.md
+          - clients.md
+          - generated/cli.md
+          - http-api.md
+      - Guides:
+          - periods.md
+          - ttl.md
+          - migration.md
+          - examples/README.md
+      - Integrations:
+          - integrations/spring.md
+          - integrations/shedlock.md
+          - integrations/jdbc.md
+          - integrations/liquibase.md
+          - integrations/observability.md
+          - integrations/testcontainers.md
+      - Reference:
+          - integrations/spring-reference.md
+          - ordering.md
+          - generated/limits.md
+          - writing-a-client.md
+          - stream-protocol.md
+  - Run a cluster:
+      - Deploying:
+          - install.md
+          - kubernetes.md
+          - embedding.md
+          - security.md
+          - proxies.md
+      - Operating:
+          - operations.md
+          - console.md
+          - monitoring.md
+          - troubleshooting.md
+          - upgrading.md
+      - Reference:
+          - generated/configuration.md
+          - generated/metrics.md
+          - operations-reference.md
+  - Run chaos:
+      - chaos.md
+      - other-systems.md
+      - tutorials/nightly-chaos.md
+      - simulator.md
+      - Reference:
+          - chaos-reference.md
+          - driver-kit.md
+          - driver-protocol.md
+  - Check histories:
+      - checker.md
+      - tutorials/invalid-run.md
+      - checker-reference.md
+  - Internals:
+      - architecture.md
+      - decisions/README.md
+      - raft.md
+      - generated/raft-scenarios.md
+      - storage.md
+      - transport.md
+      - spec/README.md
+      - releasing.md
