@@ -33,7 +33,7 @@ theme:
 plugins:
   - search:
       separator: '[\s\-,:!=\[\]()"`/]+'
-      pipeline: [trimmer, stopWordFilter, stemmer]
+      pipeline: [trimmer, stopWordFilter] # No stemmer: the theme searches for prefixes, which a stem would not match.
 markdown_extensions:
   - pymdownx.superfences
   - tables
@@ -51,6 +51,7 @@ nav:
           - generated/performance.md
           - generated/performance-burst.md
           - generated/performance-zones.md
+          - generated/performance-links.md
       - Evidence:
           - evidence.md
           - generated/nightly.md
@@ -88,6 +89,7 @@ nav:
   - Run a cluster:
       - Deploying:
           - install.md
+          - production.md
           - kubernetes.md
           - embedding.md
           - security.md
