@@ -187,6 +187,7 @@ final class PeerConfiguration {
             config.find(ConfigKeys.PEER_TLS_KEY_STORE_FILE).orElseThrow(),
             config.find(ConfigKeys.PEER_TLS_TRUST_STORE_FILE).orElseThrow(),
             config.find(ConfigKeys.PEER_TLS_STORE_PASSWORD).orElseThrow(),
-            subjects()));
+            subjects(),
+            config.get(ConfigKeys.PEER_TLS_TRUSTS_ITSELF)));
   }
 }

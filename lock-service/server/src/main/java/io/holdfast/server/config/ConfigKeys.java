@@ -440,6 +440,13 @@ public final class ConfigKeys {
           ConfigTypes.of(PeerSubjects.EXPECTED, PeerSubjects::parse),
           "The subject of each peer's certificate. Unset: any certificate from a"
               + " trusted CA is accepted for any peer.");
+  public static final ConfigKey<Boolean> PEER_TLS_TRUSTS_ITSELF =
+      defaulted(
+          "peer-tls.trusts-itself",
+          bool(),
+          true,
+          "Check this peer's key against its own trust store, at a start and at a reload. Turn it"
+              + " off if only the other peers trust this peer's certificate.");
   public static final ConfigKey<String> PEER_TLS_STORE_PASSWORD =
       secret(
           "peer-tls.store-password",

@@ -50,9 +50,9 @@ final class PeerCertificates {
     }
   }
 
-  private record Trust(KeyStore store) {
-    TrustManager[] managers() throws GeneralSecurityException {
-      return PeerKey.trusting(store);
+  private record Trust(X509TrustManager manager) {
+    TrustManager[] managers() {
+      return new TrustManager[] {manager};
     }
   }
 
@@ -94,39 +94,33 @@ final class PeerCertificates {
   /** Why the other peers may refuse the key that is in use. */
   Optional<String> flaw(PeerId self) throws GeneralSecurityException {
     InUse current = inUse;
-    return flaw(current.key(), current.trust(), self)
-        .map(it -> "the key in use from " + files.keyStore() + " may be refused: " + it.text());
+    return Optional.ofNullable(trial(current.key(), current.trust(), self).flaw())
+        .map(why -> "the key in use from " + files.keyStore() + " may be refused: " + why);
   }
 
-  private Optional<PeerKey.Flaw> flaw(PeerKey key, Trust trust, PeerId self)
+  private PeerKey.Trial trial(PeerKey key, Trust trust, PeerId self)
       throws GeneralSecurityException {
-    return key.flaw(trust.managers(), files.subjects().get(self));
+    return key.tryWith(
+        files.trustsItself() ? trust.managers() : key.itself(), files.subjects().get(self));
   }
 
   private PeerKey requireNoWorse(PeerKey next, Trust trust, PeerId self)
       throws IOException, GeneralSecurityException {
-    PeerKey.Flaw flaw = flaw(next, trust, self).orElse(null);
-    if (flaw != null && isWorse(next, flaw, trust, self)) {
-      throw new IOException(files.keyStore() + " cannot be used: " + flaw.text());
+    PeerKey.Trial tried = trial(next, trust, self);
+    if (tried.flaw() != null
+        && tried.rank().compareTo(trial(inUse.key(), trust, self).rank()) < 0) {
+      String advice =
+          tried.rank() == PeerKey.Rank.NOT_TRUSTED
+              ? "; if only the other peers are to trust it, set peer-tls.trusts-itself = false"
+              : "";
+      throw new IOException(files.keyStore() + " cannot be used: " + tried.flaw() + advice);
     }
     return next;
   }
 
-  private boolean isWorse(PeerKey next, PeerKey.Flaw flaw, Trust trust, PeerId self)
-      throws GeneralSecurityException {
-    X500Principal subject = files.subjects().get(self);
-    boolean inUseWorks = inUse.key().works(trust.managers(), subject);
-    if (inUseWorks != next.works(trust.managers(), subject)) {
-      return inUseWorks;
-    }
-    return flaw.isCertain() || flaw(inUse.key(), trust, self).isEmpty();
-  }
-
-  private Trust requireCertificate(Trust trust) throws IOException, GeneralSecurityException {
-    for (TrustManager manager : trust.managers()) {
-      if (manager instanceof X509TrustManager x509 && x509.getAcceptedIssuers().length > 0) {
-        return trust;
-      }
+  private Trust requireCertificate(Trust trust) throws IOException {
+    if (trust.manager().getAcceptedIssuers().length > 0) {
+      return trust;
     }
     throw new IOException(
         files.trustStore()
@@ -145,7 +139,7 @@ final class PeerCertificates {
   }
 
   private Trust readTrust() throws GeneralSecurityException, IOException {
-    return new Trust(store(files.trustStore(), files.password().toCharArray()));
+    return new Trust(PeerKey.trusting(store(files.trustStore(), files.password().toCharArray())));
   }
 
   private static KeyStore store(Path file, char[] password)

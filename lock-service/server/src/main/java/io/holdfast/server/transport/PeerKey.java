@@ -28,13 +28,24 @@ final class PeerKey {
   private final KeyStore store;
   private final KeyManagerFactory keys;
 
+  /** How well a key works, from worst to best. */
+  enum Rank {
+    UNUSABLE,
+    WRONG_SUBJECT,
+    OUT_OF_DATE,
+
+    /** It fails only with this peer's trust store, which the others need not share. */
+    NOT_TRUSTED,
+
+    /** Java ignores the dates of a certificate that is itself in the trust store. */
+    OUT_OF_DATE_BUT_TRUSTED,
+    FLAWLESS
+  }
+
   /**
-   * Why a key may not work.
-   *
-   * @param isCertain false if it only fails with this peer's trust store, which the others need not
-   *     share
+   * @param flaw why the key may not work; null if it is flawless
    */
-  record Flaw(String text, boolean isCertain) {}
+  record Trial(Rank rank, @Nullable String flaw) {}
 
   /** Names no CA to the other side, which would show only a certificate that this CA has signed. */
   private record WithoutIssuers(X509TrustManager checks) implements X509TrustManager {
@@ -62,11 +73,11 @@ final class PeerKey {
     keys.init(store, password);
   }
 
-  static TrustManager[] trusting(KeyStore store) throws GeneralSecurityException {
+  static X509TrustManager trusting(KeyStore store) throws GeneralSecurityException {
     TrustManagerFactory trusted =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     trusted.init(store);
-    return trusted.getTrustManagers();
+    return (X509TrustManager) trusted.getTrustManagers()[0];
   }
 
   SSLContext context(TrustManager[] trusted) throws GeneralSecurityException {
@@ -79,52 +90,50 @@ final class PeerKey {
     return CertificateExpiry.of(store, trusted);
   }
 
+  /** Trusts the certificates of this key, and no others. */
+  TrustManager[] itself() throws GeneralSecurityException {
+    return new TrustManager[] {new WithoutIssuers(trusting(store))};
+  }
+
   /**
+   * Takes one handshake, and a second one to find out whose fault a failure is.
+   *
    * @param subject the one that the other peers expect, if any
    */
-  Optional<Flaw> flaw(TrustManager[] trusted, @Nullable X500Principal subject) {
-    Optional<String> own = ownFlaw(subject);
-    if (own.isPresent()) {
-      return Optional.of(new Flaw(own.get(), true));
+  Trial tryWith(TrustManager[] trusted, @Nullable X500Principal subject)
+      throws GeneralSecurityException {
+    if (!hasKey()) {
+      return new Trial(Rank.UNUSABLE, "it contains no private key");
     }
     try {
-      shakeHands(context(trusted));
-      return Optional.empty();
-    } catch (GeneralSecurityException | SSLException e) {
-      return Optional.of(
-          new Flaw("the trust store does not accept its certificate: " + e.getMessage(), false));
-    }
-  }
-
-  /**
-   * Whether links with this key work. Java ignores the dates of a certificate that is itself
-   * trusted.
-   */
-  boolean works(TrustManager[] trusted, @Nullable X500Principal subject) {
-    try {
-      SSLSession session = shakeHands(context(trusted));
-      return subject == null || subject.equals(session.getPeerPrincipal());
-    } catch (GeneralSecurityException | SSLException e) {
-      return false;
-    }
-  }
-
-  private Optional<String> ownFlaw(@Nullable X500Principal subject) {
-    try {
-      if (!hasKey()) {
-        return Optional.of("it contains no private key");
+      return flawOf(shownTo(trusted), subject, Rank.OUT_OF_DATE_BUT_TRUSTED)
+          .orElse(new Trial(Rank.FLAWLESS, null));
+    } catch (SSLException refusal) {
+      String why = "the trust store does not accept its certificate: " + refusal.getMessage();
+      try {
+        return flawOf(shownTo(itself()), subject, Rank.OUT_OF_DATE)
+            .orElse(new Trial(Rank.NOT_TRUSTED, why));
+      } catch (SSLException e) {
+        return new Trial(Rank.UNUSABLE, "a TLS 1.3 handshake with it fails: " + e.getMessage());
       }
-      TrustManager[] itself = {new WithoutIssuers((X509TrustManager) trusting(store)[0])};
-      X509Certificate shown =
-          (X509Certificate) shakeHands(context(itself)).getPeerCertificates()[0];
-      return subject == null || subject.equals(shown.getSubjectX500Principal())
-          ? CertificateExpiry.outOfDate(shown)
-          : Optional.of(
-              "its subject is %s, but peer-tls.allowed-subjects names %s"
-                  .formatted(shown.getSubjectX500Principal(), subject));
-    } catch (GeneralSecurityException | SSLException e) {
-      return Optional.of("a TLS 1.3 handshake with it fails: " + e.getMessage());
     }
+  }
+
+  private static Optional<Trial> flawOf(
+      X509Certificate shown, @Nullable X500Principal subject, Rank ifOutOfDate) {
+    if (subject == null || subject.equals(shown.getSubjectX500Principal())) {
+      return CertificateExpiry.outOfDate(shown).map(why -> new Trial(ifOutOfDate, why));
+    }
+    return Optional.of(
+        new Trial(
+            Rank.WRONG_SUBJECT,
+            "its subject is %s, but peer-tls.allowed-subjects names %s"
+                .formatted(shown.getSubjectX500Principal(), subject)));
+  }
+
+  private X509Certificate shownTo(TrustManager[] trusted)
+      throws GeneralSecurityException, SSLException {
+    return (X509Certificate) shakeHands(context(trusted)).getPeerCertificates()[0];
   }
 
   private boolean hasKey() throws GeneralSecurityException {

@@ -13,12 +13,23 @@ import javax.security.auth.x500.X500Principal;
  * @param password of both files
  * @param subjects the subject of each peer's certificate; if empty, every certificate of those
  *     authorities is valid for every peer
+ * @param trustsItself whether the trust store is meant to accept this peer's own certificate
  */
 public record PeerTls(
-    Path keyStore, Path trustStore, String password, Map<PeerId, X500Principal> subjects) {
+    Path keyStore,
+    Path trustStore,
+    String password,
+    Map<PeerId, X500Principal> subjects,
+    boolean trustsItself) {
   /** Copies the map. */
   public PeerTls {
     subjects = Map.copyOf(subjects);
+  }
+
+  /** For a peer that trusts itself. */
+  public PeerTls(
+      Path keyStore, Path trustStore, String password, Map<PeerId, X500Principal> subjects) {
+    this(keyStore, trustStore, password, subjects, true);
   }
 
   /** Leaves the password out. */

@@ -54,13 +54,7 @@ class PeerCertificatesTest {
   void start() throws Exception {
     key("former");
     trust("former");
-    certificates =
-        new PeerCertificates(
-            new PeerTls(
-                folder.resolve("key.p12"),
-                folder.resolve("trust.p12"),
-                PASSWORD,
-                Map.of(SELF, new X500Principal("CN=peer,O=Example"))));
+    certificates = opened(Map.of(SELF, new X500Principal("CN=peer,O=Example")), true);
   }
 
   @ParameterizedTest
@@ -157,6 +151,48 @@ class PeerCertificatesTest {
     Files.copy(trust, keys, StandardCopyOption.REPLACE_EXISTING);
 
     assertThatThrownBy(() -> old.reload(SELF)).hasMessageContaining("no private key");
+  }
+
+  @Test
+  void aPeerThatNeedNotTrustItselfTakesAKeyThatOnlyTheOthersTrust() throws Exception {
+    key("next");
+    assertThatThrownBy(() -> certificates.reload(SELF))
+        .hasMessageContaining("peer-tls.trusts-itself = false");
+
+    key("former");
+    trust("former", "stranger");
+    certificates = opened(Map.of(), false);
+    key("next");
+    certificates.reload(SELF);
+    trust("stranger");
+    key("expired");
+
+    assertThatThrownBy(() -> certificates.reload(SELF)).hasMessageContaining("expired at");
+    assertThat(daysLeft()).isEqualTo(19);
+    assertThat(certificates.flaw(SELF)).isEmpty();
+  }
+
+  /** The other peers decide by their own lists, so such a peer may well be working. */
+  @Test
+  void aKeyWithTheFlawOfTheOneInUseIsTaken() throws Exception {
+    certificates = opened(Map.of(SELF, new X500Principal("CN=mistyped")), true);
+    key("next");
+    trust("next");
+    certificates.reload(SELF);
+
+    assertThat(daysLeft()).isEqualTo(19);
+    assertThat(certificates.flaw(SELF)).get().asString().contains("allowed-subjects names");
+  }
+
+  private PeerCertificates opened(Map<PeerId, X500Principal> subjects, boolean trustsItself)
+      throws Exception {
+    return new PeerCertificates(
+        new PeerTls(
+            folder.resolve("key.p12"),
+            folder.resolve("trust.p12"),
+            PASSWORD,
+            subjects,
+            trustsItself));
   }
 
   private long daysLeft() {
