@@ -170,11 +170,9 @@ public final class Gateway implements AutoCloseable {
     }
   }
 
-  /** Why clients will refuse the certificate that is in use. */
+  /** Why handshakes will fail with the certificate or the CAs that are in use. */
   public Optional<String> certificateFlaw() {
-    return Optional.ofNullable(secrets)
-        .flatMap(PortSecrets::flaw)
-        .map(why -> "clients will refuse the client port: " + why);
+    return Optional.ofNullable(secrets).flatMap(PortSecrets::flaw);
   }
 
   /** The port that is open. */

@@ -26,7 +26,15 @@ record PortSecrets(Key key, Optional<Trust> trust) {
 
   record Key(List<Certificate> chain, KeyManagerFactory managers) {}
 
-  record Trust(Authorities authorities, TrustManager manager) {}
+  record Trust(Authorities authorities, TrustManager manager) {
+    Optional<String> flaw() {
+      return authorities.trusted().isEmpty()
+          ? Optional.of(
+              "every client certificate will be refused: tls.client-ca-file holds no certificate"
+                  + " whose trust settings allow TLS clients")
+          : Optional.empty();
+    }
+  }
 
   static PortSecrets read(GatewaySettings.Tls tls) throws GatewayException {
     Set<String> warnings = new LinkedHashSet<>(); // One file may serve several keys.
@@ -74,9 +82,11 @@ record PortSecrets(Key key, Optional<Trust> trust) {
     return new PortSecrets(nextKey, nextTrust);
   }
 
-  /** Why clients will refuse the certificate now. */
+  /** Why handshakes will fail now. */
   Optional<String> flaw() {
-    return flawOf(key);
+    return flawOf(key)
+        .map(why -> "clients will refuse the client port: " + why)
+        .or(() -> trust.flatMap(Trust::flaw));
   }
 
   long expirySeconds() {
@@ -104,7 +114,8 @@ record PortSecrets(Key key, Optional<Trust> trust) {
       return Optional.empty();
     }
     Authorities authorities =
-        PemFile.read(tls.clientCaFile().get(), warn).authorities(Authorities.Purpose.CLIENTS);
+        PemFile.read(tls.clientCaFile().get(), warn)
+            .authoritiesEvenIfAllRejected(Authorities.Purpose.CLIENTS);
     return Optional.of(new Trust(authorities, authorities.trustManager()));
   }
 

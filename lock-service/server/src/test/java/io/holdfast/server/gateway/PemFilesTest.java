@@ -61,6 +61,12 @@ class PemFilesTest {
       for (Case it : cases) {
         expect("peer: " + it.name(), inPeer(it.name(), harness.gateway), it.inPeer(), it.warning());
       }
+      inPeer("trust-mail", harness.gateway);
+      softly
+          .assertThat(harness.gateway.certificateFlaw().orElse(""))
+          .contains("every client certificate");
+      inPeer("plain", harness.gateway);
+      softly.assertThat(harness.gateway.certificateFlaw()).isEmpty();
     }
     softly.assertAll();
   }

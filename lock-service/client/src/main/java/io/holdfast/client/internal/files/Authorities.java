@@ -85,7 +85,10 @@ public record Authorities(List<X509Certificate> trusted, List<X509Certificate> r
       this.verifier = verifier;
     }
 
-    private X509Certificate[] usable(X509Certificate[] chain) {
+    private X509Certificate[] usable(X509Certificate[] chain) throws CertificateException {
+      if (trusted.isEmpty()) { // The verifier would throw an unchecked exception.
+        throw new CertificateException("the CA file rejects all its certificates");
+      }
       return IntStream.range(0, chain.length)
           .filter(i -> i == 0 || !rejects(chain[i]))
           .mapToObj(i -> chain[i])

@@ -130,6 +130,22 @@ public final class PemFile {
    * @throws IOException if none is trusted for this purpose, or one is damaged
    */
   public Authorities authorities(Purpose purpose) throws IOException {
+    Authorities found = authoritiesEvenIfAllRejected(purpose);
+    if (found.trusted().isEmpty()) {
+      throw new IOException(
+          file
+              + " holds no certificate whose trust settings allow TLS "
+              + purpose.name().toLowerCase(Locale.ROOT));
+    }
+    return found;
+  }
+
+  /**
+   * As {@link #authorities}, but the result may trust nobody.
+   *
+   * @throws IOException if there is no certificate, or one is damaged
+   */
+  public Authorities authoritiesEvenIfAllRejected(Purpose purpose) throws IOException {
     List<X509Certificate> trusted = new ArrayList<>();
     List<X509Certificate> rejected = new ArrayList<>();
     Set<X509Certificate> seen = new HashSet<>();
@@ -137,12 +153,6 @@ public final class PemFile {
       if (seen.add(entry.certificate())) {
         (entry.purposes().contains(purpose) ? trusted : rejected).add(entry.certificate());
       }
-    }
-    if (trusted.isEmpty()) {
-      throw new IOException(
-          file
-              + " holds no certificate whose trust settings allow TLS "
-              + purpose.name().toLowerCase(Locale.ROOT));
     }
     return new Authorities(trusted, rejected);
   }
