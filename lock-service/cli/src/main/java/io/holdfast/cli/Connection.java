@@ -148,27 +148,38 @@ final class Connection {
       if (file != null) {
         String setting =
             authTokenFile == null ? Environment.BEARER_TOKEN_FILE : "--auth-token-file";
-        Reread<String> token = TokenFile.open(file, setting, this::warn);
-        token.firstFlaw().ifPresent(this::warn);
-        warnOfExtras(token.get(), setting + " " + file);
-        return token;
+        return tokenIn(file, setting, this::warn);
       }
       Optional<String> variable = environment.text(Environment.BEARER_TOKEN);
       if (variable.isEmpty()) {
         return null;
       }
       String token = TokenFile.parse(variable.get(), Environment.BEARER_TOKEN);
-      warnOfExtras(token, Environment.BEARER_TOKEN);
+      warnOfExtras(token, Environment.BEARER_TOKEN, this::warn);
       return () -> token;
     } catch (IOException e) {
       throw usage(String.valueOf(e.getMessage()));
     }
   }
 
+  /**
+   * Follows a token file, and warns of what looks wrong in it.
+   *
+   * @param setting the option or variable that names the file
+   */
+  static Supplier<String> tokenIn(Path file, String setting, Consumer<String> warn)
+      throws IOException {
+    Reread<String> token = TokenFile.open(file, setting, warn);
+    token.firstFlaw().ifPresent(warn);
+    warnOfExtras(token.get(), setting + " " + file, warn);
+    return token;
+  }
+
   /** Quotes or a {@code #} may be part of a token, so they only warn. */
-  private void warnOfExtras(String token, String source) {
+  private static void warnOfExtras(String token, String source, Consumer<String> warn) {
     if (NOT_ONLY_A_TOKEN.matcher(token).find()) {
-      warn(source + " has spaces, quotes or a variable's name; all of it is sent as the token");
+      warn.accept(
+          source + " has spaces, quotes or a variable's name; all of it is sent as the token");
     }
   }
 

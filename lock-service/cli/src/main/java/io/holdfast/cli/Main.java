@@ -204,10 +204,10 @@ public final class Main {
 
     private static int tell(Exception failure, PrintWriter err) {
       if (failure instanceof ConfigException) {
-        err.println(failure.getMessage());
+        Logging.printLast(() -> err.println(failure.getMessage()));
         return ExitCodes.USAGE;
       }
-      err.println("holdfast: " + failure.getMessage());
+      Logging.printLast(() -> err.println("holdfast: " + failure.getMessage()));
       if (failure instanceof Problem problem) {
         return switch (problem.kind()) {
           case REFUSED -> ExitCodes.REFUSED;

@@ -7,7 +7,6 @@ import io.holdfast.cli.pod.Pod;
 import io.holdfast.cli.pod.StatefulSet;
 import io.holdfast.client.internal.files.Environment;
 import io.holdfast.client.internal.files.TlsFiles;
-import io.holdfast.client.internal.files.TokenFile;
 import io.holdfast.server.HoldfastServer;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigException;
@@ -23,8 +22,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,11 @@ import picocli.CommandLine.Spec;
     })
 final class PodCommand implements Callable<Integer> {
   private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(2);
+
+  /** The chart sets this variable, which older images ignore. */
+  private static final String CHARTS_TOKEN_FILE = "DEFAULT_" + Environment.BEARER_TOKEN_FILE;
+
+  private static final String IGNORED = "; this pod ignores that file";
 
   @Spec private CommandSpec spec;
 
@@ -113,7 +119,7 @@ final class PodCommand implements Callable<Integer> {
             namespace,
             place.set());
     Optional<Supplier<SSLContext>> tls = trusting(peersAuthority);
-    Optional<Supplier<String>> token = token();
+    Optional<Supplier<String>> token = token(System.getenv(), PodCommand::warn);
     String scheme = peersAuthority == null ? "http://" : "https://";
     Pod pod =
         new Pod(
@@ -135,8 +141,8 @@ final class PodCommand implements Callable<Integer> {
     Signals.on("HUP", pod::reload);
     Signals.on("TERM", () -> System.exit(ExitCodes.OK));
     Optional<String> failure = pod.run();
-    Logging.flush();
-    failure.ifPresent(why -> spec.commandLine().getErr().println("holdfast: " + why));
+    failure.ifPresent(
+        why -> Logging.printLast(() -> spec.commandLine().getErr().println("holdfast: " + why)));
     return failure.isPresent() ? ExitCodes.REFUSED : ExitCodes.OK;
   }
 
@@ -152,20 +158,29 @@ final class PodCommand implements Callable<Integer> {
         : Optional.of(TlsFiles.open(authority, null, PodCommand::warn));
   }
 
-  /** A file follows a rotation. The chart uses the second name, which older images ignore. */
-  private static Optional<Supplier<String>> token() {
-    for (String variable :
-        List.of(Environment.BEARER_TOKEN_FILE, "DEFAULT_" + Environment.BEARER_TOKEN_FILE)) {
-      String file = System.getenv(variable);
+  /**
+   * Prefers a file, which follows a rotation. The clients' variable may name another principal's
+   * token, meant for commands that run in the pod, so it must agree with the pod's own. The chart's
+   * file need not: Kubernetes updates a volume later than a variable.
+   */
+  static Optional<Supplier<String>> token(Map<String, String> variables, Consumer<String> warn) {
+    Environment environment = new Environment(variables);
+    Optional<String> fixed = environment.text(Environment.BEARER_TOKEN).map(String::strip);
+    for (String variable : List.of(Environment.BEARER_TOKEN_FILE, CHARTS_TOKEN_FILE)) {
+      Optional<Path> file = environment.file(variable);
       try {
-        if (file != null && !file.isEmpty()) {
-          return Optional.of(TokenFile.open(Path.of(file), variable, PodCommand::warn));
+        if (file.isPresent()) {
+          Supplier<String> current = Connection.tokenIn(file.get(), variable, warn);
+          if (variable.equals(CHARTS_TOKEN_FILE) || fixed.map(current.get()::equals).orElse(true)) {
+            return Optional.of(current);
+          }
+          warn.accept(variable + " has another token than " + Environment.BEARER_TOKEN + IGNORED);
         }
       } catch (IOException e) {
-        warn(e.getMessage() + "; this pod will not follow a rotation of its token");
+        warn.accept(e.getMessage() + IGNORED);
       }
     }
-    return Optional.ofNullable(System.getenv(Environment.BEARER_TOKEN)).map(token -> () -> token);
+    return fixed.map(token -> () -> token);
   }
 
   private static void warn(String message) {

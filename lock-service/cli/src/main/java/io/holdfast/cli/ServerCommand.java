@@ -126,16 +126,15 @@ final class ServerCommand implements Callable<Integer> {
     ServiceManager.ready(server);
     warmUpWhenReady(server);
     String failure = server.failure().get();
-    Logging.flush();
-    System.err.println("holdfast: " + failure);
+    Logging.printLast(() -> System.err.println("holdfast: " + failure));
     return ExitCodes.REFUSED;
   }
 
-  /** The log of a start that fails comes before its error. */
+  /** The log of a start that crashes comes before its stack trace. */
   static HoldfastServer start(Config config) throws Exception {
     try {
       return HoldfastServer.start(config);
-    } catch (Exception | Error e) {
+    } catch (Error e) {
       Logging.flush();
       throw e;
     }

@@ -86,6 +86,36 @@ class OperatedPeerTest {
     }
   }
 
+  @Test
+  void aFailedPeerExitsAlthoughNobodyReadsItsLog() throws Exception {
+    ClusterPlan plan =
+        ClusterPlan.onFreePorts("unread", folder.resolve("data"), 1)
+            .with(List.of("data.heal = true", "data.scrub-interval-millis = 50"));
+    address = plan.clientAddresses().get(0);
+    Path data = plan.peer(1).dataDirectory();
+    List<String> filling = List.of("sh", "-c", "head -c 2000000 /dev/zero & exec \"$@\"", "sh");
+    Process peer = command(plan, filling).start();
+    try {
+      awaitReady(peer);
+      assertExitsWithAFailure(command(plan, filling).start()); // Its ports and data are in use.
+
+      Files.createDirectory(data.resolve("seg-00000002.db")); // in the way of the repair
+      Files.delete(data.resolve("seg-00000001.db"));
+      assertExitsWithAFailure(peer);
+    } finally {
+      peer.destroyForcibly().waitFor();
+    }
+  }
+
+  private static void assertExitsWithAFailure(Process peer) throws InterruptedException {
+    try {
+      assertThat(peer.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as("it exits").isTrue();
+      assertThat(peer.exitValue()).isEqualTo(ExitCodes.REFUSED);
+    } finally {
+      peer.destroyForcibly().waitFor();
+    }
+  }
+
   /** Under nohup HUP is ignored, children inherit that, and a JVM then installs no handler. */
   private Process start(ClusterPlan plan) throws IOException, InterruptedException {
     List<String> line = new ArrayList<>();
@@ -93,6 +123,11 @@ class OperatedPeerTest {
       assumeTrue(succeeds("env --default-signal=HUP true"), "SIGHUP (build without nohup)");
       line.addAll(List.of("env", "--default-signal=HUP"));
     }
+    return command(plan, line).redirectOutput(folder.resolve("peer.log").toFile()).start();
+  }
+
+  private ProcessBuilder command(ClusterPlan plan, List<String> wrapper) throws IOException {
+    List<String> line = new ArrayList<>(wrapper);
     Path file = folder.resolve("holdfast.properties");
     Files.writeString(file, plan.configurationOf(plan.peer(1)));
     line.addAll(List.of(RunningJava.program(), "-XX:TieredStopAtLevel=1"));
@@ -100,7 +135,7 @@ class OperatedPeerTest {
     line.addAll(List.of(Main.class.getName(), "server", "--config=" + file, "--stop-with-parent"));
     ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
     builder.environment().keySet().removeIf(name -> name.startsWith("HOLDFAST_"));
-    return builder.redirectOutput(folder.resolve("peer.log").toFile()).start();
+    return builder;
   }
 
   private void awaitReady(Process peer) throws InterruptedException {

@@ -31,6 +31,7 @@ public final class Logging {
   public static final String AUDIT_LOGGER = "io.holdfast.audit";
 
   private static final Duration FLUSH_LIMIT = Duration.ofSeconds(3);
+  private static final Duration LAST_LINE_LIMIT = Duration.ofSeconds(1);
 
   private record Trail(AuditFile file, LogQueue queue) {}
 
@@ -85,6 +86,26 @@ public final class Logging {
     LogQueue lines = queue;
     if (lines != null) {
       lines.flush(FLUSH_LIMIT);
+    }
+  }
+
+  /**
+   * Flushes, and then prints why the process ends. If the log is queued, this waits only briefly
+   * for the print, which blocks while standard error is a full pipe.
+   */
+  public static void printLast(Runnable print) {
+    if (queue == null) {
+      print.run();
+      return;
+    }
+    flush();
+    Thread printer = new Thread(print, "last-line");
+    printer.setDaemon(true);
+    printer.start();
+    try {
+      printer.join(LAST_LINE_LIMIT.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
