@@ -28,8 +28,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class UpgradeIT {
   private static final Release FIRST = new Release("c5b9ff6");
-  static final Release LAST = new Release("6c809d10");
-  private static final List<String> WITH_PERIODS = List.of("ebe6e567", LAST.name());
+  static final Release LAST = new Release("d7075805");
+  private static final String WITHOUT_HISTORIES = "ebe6e567";
+  private static final List<String> BELOW_LEVEL_10 = List.of(WITHOUT_HISTORIES, "6c809d10");
+  private static final List<String> WITH_PERIODS =
+      List.of(WITHOUT_HISTORIES, "6c809d10", LAST.name());
   private static final List<String> WITHOUT_CACHING = List.of(FIRST.name(), "7f447fb1");
 
   @TempDir private Path folder;
@@ -92,13 +95,14 @@ class UpgradeIT {
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(1);
       assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(2);
       boolean hasPeriods = WITH_PERIODS.contains(release.name());
+      boolean hasLevel10 = !BELOW_LEVEL_10.contains(release.name());
       if (hasPeriods) {
-        runJob(1);
+        runJob(1, hasLevel10);
       }
 
       peers.get(2).lead();
       if (hasPeriods) {
-        runJob(2);
+        runJob(2, hasLevel10);
       }
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(2);
       assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(3);
@@ -119,7 +123,7 @@ class UpgradeIT {
       if (hasPeriods) {
         // A release without histories remembers only the last of its two runs.
         assertJobGainsItsHistory(
-            release.equals(LAST)
+            !release.name().equals(WITHOUT_HISTORIES)
                 ? new String[] {"succeeded", "succeeded", "succeeded", "missed"}
                 : new String[] {"succeeded", "succeeded", "missed"});
       }
@@ -128,7 +132,7 @@ class UpgradeIT {
   }
 
   /** Sends the fields of levels 9 and 10 to the first peer, which is upgraded, whoever leads. */
-  private void runJob(int day) throws Exception {
+  private void runJob(int day, boolean hasLevel10) throws Exception {
     Peer peer = peers.get(0);
     String acquire =
         "{'ttlMillis':600000,'cron':'@daily','zone':'UTC','confirmsEveryStart':true,"
@@ -138,9 +142,9 @@ class UpgradeIT {
     var grant = ask.call().json();
     assertThat(grant.path("period").asText()).isEqualTo("2025-06-0%dT00:00:00Z", day);
     assertThat(grant.path("unconfirmed").asBoolean())
-        .as("only after the upgrade")
-        .isEqualTo(day > 2);
-    if (day > 2) {
+        .as("only at level 10")
+        .isEqualTo(hasLevel10);
+    if (hasLevel10) {
       String start =
           "{'session':%s,'token':%s}".formatted(grant.get("session"), grant.get("token"));
       peer.await("it starts", () -> peer.post("/v1/locks/job/start", start).status() == 200);
@@ -158,8 +162,8 @@ class UpgradeIT {
     peer.await(
         "level 10 is in force",
         () -> peer.get("/v1/cluster").json().path("enabledLevel").asInt() >= 10);
-    runJob(3);
-    runJob(5);
+    runJob(3, true);
+    runJob(5, true);
     assertThat(
             peer.get("/v1/jobs?state=all&stale=true")
                 .json()
