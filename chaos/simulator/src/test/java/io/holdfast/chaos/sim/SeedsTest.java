@@ -49,6 +49,15 @@ class SeedsTest {
     assertThat(outcome.coverage().marks()).containsKey("period: success reported as unknown");
   }
 
+  @Test
+  @Tag("slow")
+  void aTextIdRunsAgainOnceAFullStateHasForgottenIt() {
+    SimOutcome outcome = SimRun.run(2198, SimOptions.DRAWN);
+
+    assertClean(outcome);
+    assertThat(outcome.coverage().marks()).containsKey("sizes: forgotten text id runs again");
+  }
+
   /** All disks hang at a grant, and a wait of 211 ms cannot end in the log. */
   @Test
   @Tag("slow")

@@ -323,6 +323,11 @@ final class LogReplay implements ProtocolModel.Choices {
   }
 
   @Override
+  public boolean mayHaveForgotten() {
+    return wasFull && !(result instanceof CommandResult.RequestTooOld);
+  }
+
+  @Override
   public boolean hasNoRoom() {
     boolean full =
         cluster.isForgetful()

@@ -49,6 +49,9 @@ final class ProtocolModel {
 
     /** Whether it refused the request's id, in a state that evicts responses for lack of bytes. */
     boolean mayHaveEvicted();
+
+    /** Whether it accepted the request's id, in a state that forgets ids for lack of bytes. */
+    boolean mayHaveForgotten();
   }
 
   final LockModel locks;
@@ -103,6 +106,9 @@ final class ProtocolModel {
     Stored before = session.stored.get(id);
     if (before != null && (!session.isOld(id) || isHeld(before))) {
       return replay(session, before, request);
+    }
+    if (choices.mayHaveForgotten() && session.forgetIfLongEvicted(id)) {
+      mark.accept("sizes: forgotten text id runs again");
     }
     if (session.isOld(id)) {
       mark.accept("retry: refused as too old");

@@ -23,6 +23,9 @@ final class SessionModel {
    */
   record Stored(Request request, Reply reply, boolean withdrawn) {}
 
+  /** A full state still refuses this many of the text ids whose responses it has evicted. */
+  private static final int EVICTED_TEXTS_MIN = 256;
+
   final long id;
   final String principal;
   final long ttlMillis;
@@ -58,6 +61,10 @@ final class SessionModel {
 
   private final List<Stored> responses = new ArrayList<>();
   private final List<RequestId> texts = new ArrayList<>();
+
+  /** The text ids that have left their window, oldest first. */
+  private final List<RequestId> evictedTexts = new ArrayList<>();
+
   private final List<RequestId> generated = new ArrayList<>();
   private final TreeSet<Long> numbers = new TreeSet<>();
   private long acknowledgedBelow;
@@ -111,16 +118,39 @@ final class SessionModel {
       evictedBelow = Math.max(evictedBelow, it.number() + 1);
       numbers.headSet(evictedBelow).clear();
     }
-    texts.remove(id);
+    if (texts.remove(id)) {
+      evictedTexts.add(id);
+    }
     generated.remove(id);
+  }
+
+  /**
+   * Drops every trace of a text id, if enough others may have been evicted after it. An earlier
+   * grant is among them, because it is evicted only when its hold ends.
+   */
+  boolean forgetIfLongEvicted(RequestId id) {
+    int at = evictedTexts.lastIndexOf(id);
+    if (at < 0 || !isOld(id)) {
+      return false;
+    }
+    long earlierGrants = evictedTexts.subList(0, at).stream().filter(this::isGrant).count();
+    if (earlierGrants + evictedTexts.size() - at - 1 < EVICTED_TEXTS_MIN) {
+      return false;
+    }
+    stored.remove(id);
+    return true;
+  }
+
+  private boolean isGrant(RequestId id) {
+    Stored response = stored.get(id);
+    return response != null && !Responses.grants(response.reply()).isEmpty();
   }
 
   /** The eviction of a grant whose hold lasts shows only when a lower number is refused. */
   void evictGrantAbove(RequestId refused) {
     Long next = refused instanceof RequestId.Sequence it ? numbers.higher(it.number()) : null;
-    Stored response = next == null ? null : stored.get(RequestId.of(next));
-    if (response != null && !isOld(refused) && !Responses.grants(response.reply()).isEmpty()) {
-      evict(Objects.requireNonNull(response.request().requestId()));
+    if (next != null && !isOld(refused) && isGrant(RequestId.of(next))) {
+      evict(RequestId.of(next));
     }
   }
 
@@ -174,6 +204,8 @@ final class SessionModel {
       RequestId oldest = window.remove(0);
       if (hasOwnWindow || !retains) {
         stored.remove(oldest);
+      } else {
+        evictedTexts.add(oldest);
       }
     }
   }
