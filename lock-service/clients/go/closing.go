@@ -6,7 +6,7 @@ import (
 )
 
 // This file closes a session. That frees kept locks and records runs as lost, so whatever must end
-// differently is settled first: a release that keeps its lock or reports an outcome, and every
+// differently is settled first: a release that keeps its lock or ends a run, and every
 // period that the application has not received.
 
 // runUntilClose is run, but Close withdraws the acquire of a period and waits for that.
@@ -65,7 +65,7 @@ func (s *session) awaitLocked(end time.Time, done <-chan struct{}) bool {
 	return s.remainingLocked() > 0 && time.Until(end) > 0
 }
 
-// awaitKeepsLocked returns a release with a keep or an outcome that has stayed unconfirmed, or nil.
+// awaitKeepsLocked returns an unconfirmed release that keeps its lock or ends a run, or nil.
 func (s *session) awaitKeepsLocked(end time.Time) (grant, *release) {
 	for {
 		if g, r := s.nextKeepLocked(); r == nil || !s.awaitLocked(end, r.done) {

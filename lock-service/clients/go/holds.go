@@ -35,6 +35,8 @@ type hold struct {
 type parting struct {
 	keep    time.Duration // for which the lock stays taken
 	outcome RunOutcome    // of a period; empty without one
+	// The hold has a period, but its lease was lost. The release records a failure all the same.
+	endsLostRun bool
 }
 
 // A release is repeated until its hold is gone.
@@ -87,12 +89,13 @@ func (s *session) dropLocked(g grant, reason LossReason) *release {
 	if s.loss != "" {
 		return nil
 	}
-	r := s.startReleaseLocked(g, parting{})
+	h := s.leases[g]
+	r := s.startReleaseLocked(g, parting{endsLostRun: h != nil && !h.period.IsZero()})
 	delete(s.unconfirmed, g)
 	if reason != "" {
 		r.loss = reason
 	}
-	if h := s.leases[g]; h != nil {
+	if h != nil {
 		if reason != "" {
 			s.link.log.warn("lease lost", "lock", g.Lock, "token", g.Token, "reason", reason)
 		}

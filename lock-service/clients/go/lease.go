@@ -144,6 +144,7 @@ func (l *Lease) beginRelease(p parting) (*release, error) {
 		h.session.startReleaseLocked(h.grant, p)
 		h.session.dropLocked(h.grant, "")
 	} else if h.session.unconfirmed[h.grant] {
+		h.session.startReleaseLocked(h.grant, parting{endsLostRun: !h.period.IsZero()})
 		h.waiter.addLeftover(h.session.dropLocked(h.grant, "").done)
 	}
 	if r := h.release; h.lost == nil && r.loss != "" { // reported after the release began

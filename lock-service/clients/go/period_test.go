@@ -241,6 +241,26 @@ func TestClosingDoesNotOvertakeASuccess(t *testing.T) {
 	})
 }
 
+func TestClosingDoesNotOvertakeTheReleaseAtTheMaximumHoldTime(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		done := inBackground(func() error {
+			hang := func(ctx context.Context, _ *Lease) error { <-ctx.Done(); return nil }
+			_, err := s.client.OncePer("a", BeginningAt(noon)).Run(background, hang, MaxHold(time.Second))
+			return err
+		})
+		s.expect("acquire").answer(grantOfNoon())
+		s.takeOver("closeSession")
+		request := s.expectOutcome("")
+		is(t, await(t, done), ErrLeaseLost)
+		closed := inBackground(s.client.Close)
+		defer func() { must(t, <-closed) }() // A second Close would wait on a mutex, which stops virtual time.
+		request.refuse("forbidden")
+		s.expectOutcome("").answer(nil)
+		s.expect("closeSession").answer(nil)
+	})
+}
+
 func TestASupersededStandbyIsAWarning(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		s := newScript(t)

@@ -316,6 +316,19 @@ class ReleaseTest(ScriptedTest):
         with self.assertRaisesRegex(holdfast.OutcomeUnknownError, "may be unrecorded"):
             running.result(TIMEOUT)
 
+    def test_closing_does_not_overtake_the_release_at_the_maximum_hold_time(self) -> None:
+        self.connect(timeout=TIMEOUT)
+        job = self.client.lock("a", max_hold=1).once_per(PERIOD)
+        running = self.threads.submit(job.run, lambda lease: lease.wait_ended(TIMEOUT))
+        self.grant(1, **GRANT)
+        self.peer.manual.add("closeSession")
+        self.assertNotIn("outcome", self.peer.expect("release"))
+        self.assertIsInstance(running.exception(TIMEOUT), holdfast.LeaseLostError)
+        closing = self.threads.submit(self.client.close)
+        self.peer.answer(self.peer.expect("release"))
+        self.peer.answer(self.peer.expect("closeSession"))
+        closing.result(TIMEOUT)
+
     def test_a_grant_that_the_caller_never_saw_is_given_back(self) -> None:
         asked = threading.Event()
 

@@ -178,7 +178,7 @@ class Engine:
             await asyncio.sleep(0)  # The transport closes its socket in a callback.
 
     async def _confirm(self, keeps: list[Message], session: Session, scope: Scope) -> None:
-        """Repeats releases with a keep or an outcome. If one fails, the session must expire."""
+        """Repeats releases that keep a lock or end a run. If one fails, the session must expire."""
         deadline = time.monotonic() + self._settings.timeout
         for fields in keeps:
             try:

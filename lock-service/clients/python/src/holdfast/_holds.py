@@ -176,13 +176,18 @@ class Holds:
                 self.give_back(grant, "hold-expired")
 
     def unconfirmed_releases(self) -> list[Message]:
-        """The releases that the end of the session must not overtake."""
+        """Those that keep a lock or end a run, which the end of the session must not overtake."""
         for hold in self.leases.values():
             if not hold.is_received(unless_decided=False):
                 hold.outcome = "given-back"
         holds = [*self.leases.values(), *self._releasing.values()]
-        releases = [hold.release_fields() for hold in holds]
-        return [it for it in releases if it.keys() & {"keepMillis", "outcome"}]
+        return [
+            hold.release_fields()
+            for hold in holds
+            if "keepMillis" in hold.release_fields()
+            or hold.outcome
+            or (hold.period and hold.grant in self._releasing)
+        ]
 
     def end_all(self, reason: LossReason) -> None:
         while self.leases:
