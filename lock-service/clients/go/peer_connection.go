@@ -34,6 +34,9 @@ type peerConnection struct {
 
 	inFlight, needingQuorum    int
 	silentSince, unservedSince moment
+	probeServedAt              moment
+	// When the unanswered requests that need a quorum were sent. An answer counts for the oldest.
+	backlog []moment
 }
 
 func (p *peerConnection) jittered(duration time.Duration) time.Duration {
@@ -47,6 +50,9 @@ func (p *peerConnection) sent(kind requestKind, now moment) {
 	if kind != kindLocal {
 		p.needingQuorum++
 		p.unservedSince = min(p.unservedSince, now)
+	}
+	if kind == kindQuorum {
+		p.backlog = append(p.backlog, now)
 	}
 }
 
@@ -67,6 +73,11 @@ func (p *peerConnection) answered(kind requestKind, isRefusal bool, now moment) 
 	}
 	p.isProbing = p.isProbing && kind != kindProbe
 	p.needingQuorum--
+	if kind == kindQuorum {
+		p.backlog = p.backlog[min(1, len(p.backlog)):]
+	} else if !isRefusal {
+		p.probeServedAt = now
+	}
 	switch {
 	case !isRefusal && p.needingQuorum == 0:
 		p.refusals, p.unservedSince = 0, never
@@ -93,6 +104,15 @@ func (p *peerConnection) owingFor(duration time.Duration) moment {
 		return never
 	}
 	return min(p.silentSince, p.unservedSince) + duration
+}
+
+// behindFor is when a request will have waited for this long, however many answers arrive. A served
+// probe gives the peer a quarter of that time, so that a search ends if all peers are as slow.
+func (p *peerConnection) behindFor(duration time.Duration) moment {
+	if len(p.backlog) == 0 {
+		return never
+	}
+	return max(p.backlog[0]+duration, p.probeServedAt+duration/4)
 }
 
 func (p *peerConnection) isOwing() bool { return p.inFlight > 0 || p.unservedSince != never }

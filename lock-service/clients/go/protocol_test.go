@@ -50,7 +50,7 @@ func newScriptWith(t *testing.T, ttl, timeout time.Duration) script {
 func beSlowToSuspect(client *Client) {
 	times := client.link.times
 	times.probeTimeoutMin, times.headStartMin, times.initialTimeout = times.broken, times.broken, times.broken
-	times.headStartMax = times.broken
+	times.headStartMax, times.behind = times.broken, times.broken
 }
 
 // warmUp has so many requests served that the client follows the leader.

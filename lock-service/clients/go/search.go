@@ -67,14 +67,16 @@ func (s *search) welcomed(p *peerConnection, peer string, named leaderHint, now 
 }
 
 // answered reports whether the answer is service.
+// A peer that is behind ends a search only by serving its probe, because a trickle of answers to old
+// requests renews no session in time.
 func (s *search) answered(p *peerConnection, kind requestKind, isRefusal bool, now moment) bool {
 	if !p.answered(kind, isRefusal, now) {
 		return false
 	}
-	if p == s.used {
-		s.signalService(p, now)
-	} else {
+	if p != s.used {
 		p.isPreferred = true
+	} else if !s.state.probes() || now < p.behindFor(s.times.behind) {
+		s.signalService(p, now)
 	}
 	if kind == kindQuorum {
 		s.served++
@@ -218,6 +220,9 @@ func (s *search) timeoutAt() moment {
 	timeout := s.times.probeTimeout(s.used.latency, s.isHurried(), s.served >= warmRequests)
 	if s.state == stateProbing {
 		return s.probingSince + timeout*3/4 + s.used.jittered(timeout)
+	}
+	if s.isHurried() {
+		return min(s.used.owingFor(timeout), s.used.behindFor(s.times.behind))
 	}
 	return s.used.owingFor(timeout)
 }

@@ -43,6 +43,8 @@ type searchTimes struct {
 	broken time.Duration
 	// For so long after a sign of overload, the cluster counts as overloaded.
 	overloadLasts time.Duration
+	// A peer is behind once a request has waited for this long, even if it answers earlier ones.
+	behind time.Duration
 	// The initial timeout of RFC 6298, for a client that knows little about its cluster.
 	initialTimeout                          time.Duration
 	probeTimeoutMin, probeTimeoutHurriedMax time.Duration
@@ -56,6 +58,7 @@ func newSearchTimes(config *Config) *searchTimes {
 		haste:                  config.tryTimeout(),
 		broken:                 broken,
 		overloadLasts:          config.Timeout,
+		behind:                 initial,
 		initialTimeout:         initial,
 		probeTimeoutMin:        probeTimeoutMin,
 		probeTimeoutHurriedMax: min(broken/5, config.TTL/12),

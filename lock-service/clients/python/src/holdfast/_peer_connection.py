@@ -4,6 +4,7 @@ Only an answer that needed a quorum counts as service. A peer that is cut off fr
 sends events, refusals and what it knows by itself.
 """
 
+from collections import deque
 from enum import Enum, auto
 from typing import NamedTuple
 
@@ -55,6 +56,9 @@ class PeerConnection:
         self._needing_quorum = 0
         self._silent_since = NEVER
         self._unserved_since = NEVER
+        self._backlog: deque[int] = deque()
+        """When the unanswered requests for a quorum were sent. An answer counts for the oldest."""
+        self._probe_served_at = 0
 
     def jittered(self, nanos: int) -> int:
         return int(nanos * self._jitter)
@@ -74,6 +78,8 @@ class PeerConnection:
         if kind is not Kind.LOCAL:
             self._needing_quorum += 1
             self._unserved_since = min(self._unserved_since, now)
+        if kind is Kind.QUORUM:
+            self._backlog.append(now)
 
     def heard(self, now: int) -> None:
         """Messages have arrived."""
@@ -89,6 +95,10 @@ class PeerConnection:
         if kind is Kind.LOCAL:
             return False
         self._needing_quorum = max(0, self._needing_quorum - 1)
+        if kind is Kind.QUORUM and self._backlog:
+            self._backlog.popleft()
+        elif kind is Kind.PROBE and not is_refusal:
+            self._probe_served_at = now
         if not is_refusal:
             self.refusals = 0
             self._unserved_since = NEVER if self._needing_quorum == 0 else now
@@ -104,6 +114,16 @@ class PeerConnection:
     def owing_for(self, nanos: int) -> int:
         """When the peer will have been silent or have given no service for this long; or never."""
         return min(self._silent_since, self._unserved_since) + nanos if self.is_owing() else NEVER
+
+    def behind_for(self, nanos: int) -> int:
+        """When a request will have waited for this long, however many answers arrive; or never.
+
+        A served probe gives the peer a quarter of that time, so that a search ends if all peers
+        are as slow.
+        """
+        if not self._backlog:
+            return NEVER
+        return max(self._backlog[0] + nanos, self._probe_served_at + nanos // 4)
 
     def is_owing(self) -> bool:
         return self._in_flight > 0 or self._unserved_since != NEVER

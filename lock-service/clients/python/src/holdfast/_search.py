@@ -83,13 +83,17 @@ class Search:
         self.leader_named(attempt, named)
 
     def answered(self, attempt: PeerConnection, kind: Kind, is_refusal: bool, time: int) -> bool:
-        """Returns whether the answer is service."""
+        """Returns whether the answer is service.
+
+        A peer that is behind ends a search only by serving its probe, because a trickle of answers
+        to old requests renews no session in time.
+        """
         if not attempt.answered(kind, is_refusal, time):
             return False
-        if attempt is self._used:
-            self._signal_service(attempt, time)
-        else:
+        if attempt is not self._used:
             attempt.is_preferred = True
+        elif not self.state.probes() or time < attempt.behind_for(self._times.behind):
+            self._signal_service(attempt, time)
         if kind is Kind.QUORUM:
             self._served += 1
             attempt.served_under_leader += 1
@@ -211,7 +215,8 @@ class Search:
         )
         if self.state is PROBING:
             return self._probing_since + timeout * 3 // 4 + used.jittered(timeout)
-        return used.owing_for(timeout)
+        behind_at = used.behind_for(self._times.behind) if self._is_hurried() else NEVER
+        return min(used.owing_for(timeout), behind_at)
 
     def _probe(self, attempt: PeerConnection) -> None:
         """Repetitions leave half of the budget to the probes that are more likely to be served."""

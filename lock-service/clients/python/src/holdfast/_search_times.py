@@ -46,6 +46,8 @@ class SearchTimes:
         self._initial_timeout = max(
             HEAD_START_SHORT, min(INITIAL_TIMEOUT, ttl // 8, self.broken // 2)
         )
+        self.behind = self._initial_timeout
+        """A peer is behind once a request has waited for this long, even if it answers others."""
         self._head_start_max = max(
             self._initial_timeout, min(HEAD_START_MAX, ttl // 4, self.broken)
         )

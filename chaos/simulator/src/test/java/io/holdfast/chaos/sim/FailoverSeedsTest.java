@@ -25,6 +25,12 @@ class FailoverSeedsTest {
     assertThat(outcome.leases()).isPositive();
   }
 
+  /** A follower forwards a burst of writes at 96 kbit/s, and answers a client every 400 ms. */
+  @Test
+  void aClientLeavesAFollowerWhoseAnswersTrickle() {
+    assertClean(SimAttack.FAILOVER.run(2106, SimOptions.DRAWN.withFaultMillis(12_000L)));
+  }
+
   @Test
   void aSeedRepeatsItsRun() {
     SimOptions brief = SimOptions.DRAWN.withFaultMillis(5_000L);

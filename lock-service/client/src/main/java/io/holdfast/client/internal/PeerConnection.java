@@ -3,6 +3,8 @@ package io.holdfast.client.internal;
 import static io.holdfast.client.internal.SearchTimes.NEVER;
 
 import io.holdfast.api.LeaderHint;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,11 @@ final class PeerConnection {
   private long silentSince = NEVER;
   private long unservedSince = NEVER;
 
+  /** When the unanswered requests that need a quorum were sent. An answer counts for the oldest. */
+  private final Queue<Long> backlog = new ArrayDeque<>();
+
+  private long probeServedAt;
+
   /**
    * @param jitter a factor around 1 for the pauses that depend on this connection
    */
@@ -88,6 +95,9 @@ final class PeerConnection {
       needingQuorum++;
       unservedSince = Math.min(unservedSince, now);
     }
+    if (kind == Kind.QUORUM) {
+      backlog.add(now);
+    }
   }
 
   /** Messages have arrived. */
@@ -107,6 +117,11 @@ final class PeerConnection {
       return false;
     }
     needingQuorum = Math.max(0, needingQuorum - 1);
+    if (kind == Kind.QUORUM) {
+      backlog.poll();
+    } else if (!isRefusal) {
+      probeServedAt = now;
+    }
     if (!isRefusal) {
       refusals = 0;
       unservedSince = needingQuorum == 0 ? NEVER : now;
@@ -124,6 +139,15 @@ final class PeerConnection {
   /** When the peer will have been silent or have given no service for this long; or never. */
   long owingFor(long nanos) {
     return isOwing() ? Math.min(silentSince, unservedSince) + nanos : NEVER;
+  }
+
+  /**
+   * When a request will have waited for this long, however many answers arrive; or never. A served
+   * probe gives the peer a quarter of that time, so that a search ends if all peers are as slow.
+   */
+  long behindFor(long nanos) {
+    Long oldest = backlog.peek();
+    return oldest == null ? NEVER : Math.max(oldest + nanos, probeServedAt + nanos / 4);
   }
 
   boolean isOwing() {

@@ -91,15 +91,18 @@ final class Search {
     leaderNamed(attempt, named);
   }
 
-  /** Returns whether the answer is service. */
+  /**
+   * Returns whether the answer is service. A peer that is behind ends a search only by serving its
+   * probe, because a trickle of answers to old requests renews no session in time.
+   */
   boolean answered(PeerConnection attempt, Kind kind, boolean isRefusal, long time) {
     if (!attempt.answered(kind, isRefusal, time)) {
       return false;
     }
-    if (attempt == used) {
-      signalService(attempt, time);
-    } else {
+    if (attempt != used) {
       attempt.isPreferred = true;
+    } else if (!state.probes() || time < attempt.behindFor(times.behind)) {
+      signalService(attempt, time);
     }
     if (kind == Kind.QUORUM) {
       served++;
@@ -257,9 +260,10 @@ final class Search {
       return NEVER;
     }
     long timeout = times.probeTimeout(used.latency, isHurried(), served >= WARM_REQUESTS);
-    return state == SearchState.PROBING
-        ? probingSince + timeout * 3 / 4 + used.jittered(timeout)
-        : used.owingFor(timeout);
+    if (state == SearchState.PROBING) {
+      return probingSince + timeout * 3 / 4 + used.jittered(timeout);
+    }
+    return Math.min(used.owingFor(timeout), isHurried() ? used.behindFor(times.behind) : NEVER);
   }
 
   /** Repetitions leave half of the budget to the probes that are more likely to be served. */

@@ -58,6 +58,9 @@ final class SearchTimes {
   /** For so long after a sign of overload, the cluster counts as overloaded. */
   final long overloadLasts;
 
+  /** A peer is behind once a request has waited for this long, even if it answers earlier ones. */
+  final long behind;
+
   private final long probeTimeoutHurriedMax;
   private final long initialTimeout;
   private final long headStartMax;
@@ -70,6 +73,7 @@ final class SearchTimes {
     probeTimeoutHurriedMax = Math.min(broken / 5, ttl / 12);
     initialTimeout =
         Math.max(HEAD_START_SHORT, Math.min(INITIAL_TIMEOUT, Math.min(ttl / 8, broken / 2)));
+    behind = initialTimeout;
     headStartMax = Math.max(initialTimeout, Math.min(HEAD_START_MAX, Math.min(ttl / 4, broken)));
   }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -133,7 +134,7 @@ class SearchTest {
   }
 
   @Test
-  void aSearchEndsWhenThePeerInUseServesAndHasNotSentTheClientAwayLately() {
+  void aSearchEndsWhenThePeerInUseCatchesUpAndHasNotSentTheClientAwayLately() {
     for (int seed = 0; seed < SEEDS; seed++) {
       RandomTrace trace = new RandomTrace(seed);
       Map<Integer, Long> sentAway = new HashMap<>();
@@ -147,7 +148,8 @@ class SearchTest {
         trace.step();
         if (step % 40 == 0 && trace.open.containsKey(trace.used)) {
           boolean isDraining = trace.millis < sentAway.getOrDefault(trace.used, -5_000L) + 5_000;
-          trace.input("serve " + trace.used + " 1");
+          int backlog = Collections.frequency(trace.open.get(trace.used).inFlight, "quorum");
+          trace.input("serve " + trace.used + " " + Math.max(1, backlog));
           assertThat(trace.replay.search.state())
               .as("seed %d", seed)
               .isEqualTo(isDraining ? SearchState.DRAINING : SearchState.SERVING);
