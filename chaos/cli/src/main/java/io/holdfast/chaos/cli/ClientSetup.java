@@ -109,7 +109,8 @@ final class ClientSetup implements AutoCloseable {
    * @param testbed the one of {@code --on}; empty for a simulation
    * @return the testbed to run on
    */
-  Optional<Testbed> start(SystemUnderTest system, Optional<Testbed> testbed, List<String> faults)
+  Optional<Testbed> start(
+      SystemUnderTest system, Optional<Testbed> testbed, List<String> faults, boolean secured)
       throws InterruptedException {
     boolean hitsClients =
         ClientFault.all().stream().anyMatch(it -> faults.contains(it.faultName()));
@@ -124,6 +125,11 @@ final class ClientSetup implements AutoCloseable {
     }
     if (testbed.isEmpty()) {
       throw wrong("--client-processes and --driver need real peers, not --on simulation");
+    }
+    if (secured) {
+      // Their relays read the peers' answers, and the certificates are not valid for a relay.
+      throw wrong(
+          "--secured cannot be combined with client processes, client faults, --driver or --endpoints");
     }
     int wanted = count == null ? ClientProcesses.COUNT_DEFAULT : count;
     if (wanted < 1 || wanted > PROCESSES_MAX) {

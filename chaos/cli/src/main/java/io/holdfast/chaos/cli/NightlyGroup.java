@@ -29,6 +29,13 @@ record NightlyGroup(String name, List<String> faults, List<String> options, List
   private static final String PEER_SET = "--peer-set";
   private static final String FAILS_ON_PURPOSE = "it loses updates on purpose, to test the checks";
 
+  /** The groups that are secured if the system can be. Others have most of their faults without. */
+  private static final List<String> SECURED = List.of("crash", "network", "members", FAILOVER);
+
+  /** A user's options for every run that may need a plain cluster. */
+  private static final List<String> MAY_NEED_PLAIN =
+      words("--on --faults --schedule --client-processes --driver --endpoints --upgrade-from");
+
   /** The workloads that no group runs. */
   private static final List<String> UNGUARDED = List.of("unguarded-set", "unguarded-counter");
 
@@ -123,6 +130,9 @@ record NightlyGroup(String name, List<String> faults, List<String> options, List
           return leftOut("it tests the default settings of Holdfast");
         }
       }
+      if (SECURED.contains(name) && offer.canSecure()) {
+        kept.addAll(List.of(RunCommand.SECURED, "true"));
+      }
       List<String> all = Stream.concat(subject.stream(), mixed.stream()).toList();
       List<Fact> untested = new ArrayList<>();
       for (String fault : all) {
@@ -197,10 +207,11 @@ record NightlyGroup(String name, List<String> faults, List<String> options, List
     merged.put("--label", List.of(name));
     merged.put("--faults", List.of(String.join(",", faults)));
     merged.putAll(byName(options));
-    overrides.stream()
-        .map(word -> word.split("=", 2)[0])
-        .filter(option -> !option.equals(PEER_SET))
-        .forEach(merged::remove);
+    List<String> given = overrides.stream().map(word -> word.split("=", 2)[0]).toList();
+    given.stream().filter(option -> !option.equals(PEER_SET)).forEach(merged::remove);
+    if (given.stream().anyMatch(MAY_NEED_PLAIN::contains)) {
+      merged.remove(RunCommand.SECURED);
+    }
     List<String> arguments = new ArrayList<>();
     merged.forEach((option, values) -> values.forEach(it -> arguments.addAll(List.of(option, it))));
     arguments.addAll(overrides);

@@ -26,6 +26,7 @@ final class Offer {
   /** On existing machines, workloads with clients of their own would bypass the lock prefix. */
   private final boolean hasOwnClients;
 
+  private final boolean canSecure;
   private final List<String> faults = new ArrayList<>();
   private final Map<String, String> withheld = new LinkedHashMap<>();
 
@@ -36,6 +37,7 @@ final class Offer {
   Offer(SystemUnderTest system, Testbed testbed, List<String> named, boolean hasFormer) {
     this.system = system;
     this.hasOwnClients = !(testbed instanceof HostTestbed);
+    this.canSecure = secures(testbed);
     for (Nemesis nemesis : testbed.nemeses()) {
       add(nemesis.name(), named, named.isEmpty() ? nemesis.onlyByNameWhy() : Optional.empty());
     }
@@ -57,6 +59,15 @@ final class Offer {
     try {
       return testbed.upgradingFrom(Path.of("former.jar")).nemeses().stream()
           .anyMatch(it -> it.name().equals(UPGRADE));
+    } catch (UnsupportedOperationException cannot) {
+      return false;
+    }
+  }
+
+  private static boolean secures(Testbed testbed) {
+    try {
+      var unused = testbed.secured();
+      return true;
     } catch (UnsupportedOperationException cannot) {
       return false;
     }
@@ -97,6 +108,11 @@ final class Offer {
   /** Whether a group's {@code KEY=VALUE} for {@code --peer-set} means anything to the system. */
   boolean takesSetting(String setting) {
     return system.takesNightlySetting(setting.split("=", 2)[0]);
+  }
+
+  /** Whether runs may have {@code --secured}. */
+  boolean canSecure() {
+    return canSecure;
   }
 
   List<String> faults() {

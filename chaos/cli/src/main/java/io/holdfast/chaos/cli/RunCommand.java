@@ -61,6 +61,7 @@ import picocli.CommandLine.Spec;
 final class RunCommand implements Callable<Integer> {
   private static final long CLEAN_UP_SECONDS_MAX = 60;
   static final String FAILURE_FILE = "--failure-file";
+  static final String SECURED = "--secured";
   static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
 
@@ -174,6 +175,14 @@ final class RunCommand implements Callable<Integer> {
   private List<String> peerSettings = List.of();
 
   @Option(
+      names = SECURED,
+      arity = "0..1",
+      paramLabel = "BOOLEAN",
+      description =
+          "Give the peers TLS on both ports and principals, as holdfast-cluster generates them. Needs openssl.")
+  private boolean secured;
+
+  @Option(
       names = "--bug",
       paramLabel = "NAME",
       description =
@@ -235,13 +244,13 @@ final class RunCommand implements Callable<Integer> {
     scheduling.load(on.equals(SimulatedConductor.ON));
     faults = scheduling.faults(faults);
     timeLimit = scheduling.timeLimit(timeLimit);
-    Optional<Testbed> placed = testbed(system);
+    Optional<Testbed> placed = securedIfAsked(system, testbed(system));
     clientSetup.findMachines(system, peerSettings, faults);
     if (dryRun) {
       clientSetup.printCommands();
       return RunExit.VALID;
     }
-    Optional<Testbed> testbed = clientSetup.start(system, placed, faults);
+    Optional<Testbed> testbed = clientSetup.start(system, placed, faults, secured);
     on = testbed.map(Testbed::name).orElse(on);
     faults = clientSetup.faults(faults);
     if (faults.equals(List.of("all"))) {
@@ -361,6 +370,9 @@ final class RunCommand implements Callable<Integer> {
     if (!on.equals(SimulatedConductor.ON)) {
       options.put("--every", every);
     }
+    if (secured) {
+      options.put(SECURED, "true");
+    }
     Optional.ofNullable(bug).ifPresent(it -> options.put("--bug", it));
     Optional.ofNullable(label).ifPresent(it -> options.put("--label", it));
     return options;
@@ -437,6 +449,20 @@ final class RunCommand implements Callable<Integer> {
     }
   }
 
+  private Optional<Testbed> securedIfAsked(SystemUnderTest system, Optional<Testbed> testbed) {
+    if (!secured) {
+      return testbed;
+    }
+    try {
+      return Optional.of(
+          testbed
+              .orElseThrow(() -> wrong(SECURED + " needs real peers, not --on simulation"))
+              .secured());
+    } catch (UnsupportedOperationException unable) {
+      throw wrong(SECURED + ": " + system.name() + " on " + unable.getMessage());
+    }
+  }
+
   /** The option that gives the peers other classes. */
   private String variant() {
     return former == null ? "--bug " + bug : "--upgrade-from " + former;
@@ -507,6 +533,9 @@ final class RunCommand implements Callable<Integer> {
     command.append(" --clients ").append(clients).append(" --ttl ").append(ClientSetup.quoted(ttl));
     peerSettings.forEach(
         setting -> command.append(" --peer-set ").append(ClientSetup.quoted(setting)));
+    if (secured) {
+      command.append(" " + SECURED);
+    }
     if (former != null) {
       command.append(" --upgrade-from ").append(former);
     }

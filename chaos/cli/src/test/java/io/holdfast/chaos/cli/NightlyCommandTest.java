@@ -2,6 +2,9 @@ package io.holdfast.chaos.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.clients.ClientFault;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
@@ -101,6 +104,34 @@ class NightlyCommandTest {
     assertThat(started.get(started.size() - 1))
         .containsSequence("--on", "processes")
         .containsSequence("--upgrade-from", former.toString());
+  }
+
+  @Test
+  void someGroupsAreSecuredAndTheSummaryNamesThem() {
+    nightly(Map.of("crash", "valid", "disk", "valid", "members", "valid"));
+
+    assertThat(started)
+        .filteredOn(NightlyCommandTest::isSecured)
+        .map(it -> it.get(it.indexOf("--label") + 1))
+        .containsExactly("crash", "network", "members", "failover");
+    assertThat(out.resolve("summary.md"))
+        .content()
+        .contains("Secured, with TLS on both ports and principals: crash, members.");
+  }
+
+  @Test
+  void optionsForEveryRunMayKeepTheNightPlain() {
+    nightly(Map.of(), "--group", "crash", "--", "--secured=false");
+    nightly(Map.of("crash", "valid"), "--group", "crash", "--", "--client-processes", "2");
+
+    assertThat(started).hasSize(2).noneMatch(NightlyCommandTest::isSecured);
+    assertThat(out.resolve("summary.md")).content().doesNotContain("Secured");
+  }
+
+  private static boolean isSecured(List<String> arguments) {
+    return new CommandLine(new RunCommand())
+        .parseArgs(arguments.toArray(String[]::new))
+        .matchedOptionValue("--secured", false);
   }
 
   @Test
@@ -547,8 +578,9 @@ class NightlyCommandTest {
             return RunExit.UNKNOWN;
           }
           Path folder = out.resolve("run-" + arguments.get(arguments.indexOf("--seed") + 1));
-          RunFolder.writeJson(
-              new RunFolder(Files.createDirectory(folder)).record(), record(conclusion));
+          RunRecord record =
+              isSecured(arguments) ? secured(record(conclusion)) : record(conclusion);
+          RunFolder.writeJson(new RunFolder(Files.createDirectory(folder)).record(), record);
           return RunExit.of(record(conclusion).conclusion());
         };
     return nightly(runner, options);
@@ -561,6 +593,14 @@ class NightlyCommandTest {
         .setOut(new PrintWriter(new StringWriter()))
         .setErr(new PrintWriter(err))
         .execute(arguments.toArray(String[]::new));
+  }
+
+  private static RunRecord secured(RunRecord plain) {
+    ObjectMapper json = new ObjectMapper();
+    ObjectNode tree = json.valueToTree(plain);
+    tree.withObject("/setup/options").put("--secured", "true");
+    return json.disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+        .convertValue(tree, RunRecord.class);
   }
 
   private RunRecord record(String ending) {

@@ -50,6 +50,15 @@ class RunCommandTest {
   }
 
   @Test
+  void securedIsRefusedWhereItWouldNotHold() {
+    assertThat(refused("--secured", "--on", "simulation")).contains("--secured needs real peers");
+    assertThat(refused("--secured", "--faults", "client-kill"))
+        .contains("--secured cannot be combined with client processes");
+    assertThat(refused("--secured", "--system", "../../docs/examples/redis-lock/redis-lock.json"))
+        .contains("has no secured configuration");
+  }
+
+  @Test
   void timeWithoutAUnitIsRefused() {
     assertThat(refused("--every", "10")).contains("--every", "'10' is not a duration");
   }

@@ -49,6 +49,15 @@ public interface Testbed {
     throw new UnsupportedOperationException(name() + " does not support upgrades");
   }
 
+  /**
+   * The same, with TLS between peers and for clients, and with authentication.
+   *
+   * @throws UnsupportedOperationException if it cannot configure its peers that way
+   */
+  default Testbed secured() {
+    throw new UnsupportedOperationException(name() + " has no secured configuration");
+  }
+
   /** Parses lines of the form {@code key = value}. */
   static Map<String, String> keys(List<String> settings) {
     Map<String, String> keys = new TreeMap<>();

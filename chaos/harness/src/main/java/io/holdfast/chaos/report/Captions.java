@@ -22,7 +22,17 @@ public final class Captions {
           case "containers", "simulation" -> "in " + settings.on();
           default -> "on " + settings.on();
         };
-    return system(record) + ", " + count(settings.peers(), "peer") + " " + where;
+    return system(record)
+        + ", "
+        + count(settings.peers(), "peer")
+        + " "
+        + where
+        + (isSecured(record) ? ", secured" : "");
+  }
+
+  /** Whether the peers had TLS on both ports and principals. */
+  static boolean isSecured(RunRecord record) {
+    return record.setup().options().containsKey("--secured");
   }
 
   /** The label of the run, if it has one, with its cluster, workloads and faults. */

@@ -238,6 +238,7 @@ public record Night(
                 system,
                 records.isEmpty() ? "version unknown" : Captions.revision(records.get(0))));
     text.append(seed == null ? "" : "Seed of the night: " + seed + ".\n\n");
+    text.append(securedGroups());
     FailoverTable.enforcement(records).ifPresent(it -> text.append(it).append("\n\n"));
     text.append("| Group | Valid runs | Faults | Operations | Longest without a grant |\n");
     text.append("|---|---:|---:|---:|---:|\n");
@@ -253,6 +254,18 @@ public record Night(
     text.append(skipped.isEmpty() ? "" : "\n## Not tested\n\n");
     skipped.forEach(it -> text.append("- " + it.name() + ": " + inline(it.value()) + "\n"));
     return text.toString();
+  }
+
+  private String securedGroups() {
+    List<String> groups =
+        attempts.stream()
+            .filter(it -> it.record() != null && Captions.isSecured(it.record()))
+            .map(Attempt::group)
+            .distinct()
+            .toList();
+    return groups.isEmpty()
+        ? ""
+        : "Secured, with TLS on both ports and principals: " + String.join(", ", groups) + ".\n\n";
   }
 
   private String row(String group) {

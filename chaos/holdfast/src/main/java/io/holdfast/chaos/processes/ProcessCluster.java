@@ -9,6 +9,7 @@ import io.holdfast.chaos.cluster.StateDigest;
 import io.holdfast.chaos.holdfast.cluster.ClientProgram;
 import io.holdfast.chaos.holdfast.cluster.DataDirectories;
 import io.holdfast.chaos.holdfast.cluster.HoldfastCluster;
+import io.holdfast.chaos.holdfast.cluster.Keychain;
 import io.holdfast.chaos.holdfast.cluster.PeerProbe;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.cli.cluster.ChildProcess;
@@ -78,6 +79,7 @@ public final class ProcessCluster implements HoldfastCluster {
       tenants.put(peer.id(), List.of(peer));
       install(peer.id(), planted);
     }
+    plan.secrets().ifPresent(secrets -> Keychain.add(plan.clientAddresses(), secrets));
   }
 
   /**
@@ -93,6 +95,15 @@ public final class ProcessCluster implements HoldfastCluster {
     Files.createDirectories(folder);
     return new ProcessCluster(
         ClusterPlan.onFreePorts("chaos", folder, peers).with(settings), planted);
+  }
+
+  /**
+   * As {@link #plan}, with TLS on both ports and principals. Its clients use the {@link Keychain}.
+   */
+  public static ProcessCluster planSecured(
+      int peers, Path folder, List<String> settings, Optional<Path> planted) throws IOException {
+    return new ProcessCluster(
+        ClusterPlan.onFreePorts("chaos", folder, peers).with(settings).secured(), planted);
   }
 
   /**
@@ -143,7 +154,9 @@ public final class ProcessCluster implements HoldfastCluster {
     List<PeerPlan> all = new ArrayList<>(tenants.getOrDefault(peer, List.of()));
     all.set(all.size() - 1, onPort(tenant(peer), port));
     tenants.put(peer, List.copyOf(all));
-    plan = new ClusterPlan(plan.clusterId(), plan.directory(), places, plan.settings());
+    plan =
+        new ClusterPlan(
+            plan.clusterId(), plan.directory(), places, plan.settings(), plan.secrets());
   }
 
   private static PeerPlan onPort(PeerPlan peer, int peerPort) {
@@ -204,7 +217,7 @@ public final class ProcessCluster implements HoldfastCluster {
       tenants.put(place.id(), List.copyOf(all));
       founders.add(founder);
     }
-    plan = new ClusterPlan(clusterId, plan.directory(), founders, plan.settings());
+    plan = new ClusterPlan(clusterId, plan.directory(), founders, plan.settings(), plan.secrets());
     PeerPlan first = founders.get(0);
     plan.writeConfiguration(first);
     DataDirectories.restore(backup, Optional.of(first.configurationFile()), List.of());
@@ -214,7 +227,8 @@ public final class ProcessCluster implements HoldfastCluster {
   private void configure(PeerPlan tenant) throws IOException {
     boolean founder = plan.peers().contains(tenant);
     List<PeerPlan> today = peers().stream().map(this::tenant).toList();
-    ClusterPlan now = new ClusterPlan(plan.clusterId(), plan.directory(), today, plan.settings());
+    ClusterPlan now =
+        new ClusterPlan(plan.clusterId(), plan.directory(), today, plan.settings(), plan.secrets());
     (founder ? plan : now.with(List.of("cluster.join = true"))).writeConfiguration(tenant);
   }
 
@@ -435,6 +449,7 @@ public final class ProcessCluster implements HoldfastCluster {
     synchronized (this) {
       closed = true;
     }
+    plan.secrets().ifPresent(Keychain::remove);
     List<LocalPeer> alive = lives.values().stream().filter(LocalPeer::isAlive).toList();
     try {
       for (LocalPeer life : alive) {

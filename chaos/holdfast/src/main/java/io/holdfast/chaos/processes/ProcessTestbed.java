@@ -22,20 +22,22 @@ public final class ProcessTestbed implements Testbed {
 
   private final Optional<Path> planted;
   private final List<Nemesis> nemeses;
+  private final boolean isSecured;
 
   /** Peers without a planted bug. */
   public ProcessTestbed() {
-    this(Optional.empty(), HoldfastNemeses.all());
+    this(Optional.empty(), HoldfastNemeses.all(), false);
   }
 
-  private ProcessTestbed(Optional<Path> planted, List<Nemesis> nemeses) {
+  private ProcessTestbed(Optional<Path> planted, List<Nemesis> nemeses, boolean isSecured) {
+    this.isSecured = isSecured;
     this.planted = planted;
     this.nemeses = nemeses;
   }
 
   @Override
   public Testbed upgradingFrom(Path former) {
-    return new ProcessTestbed(Optional.of(former), List.of(new UpgradeNemesis(former)));
+    return new ProcessTestbed(Optional.of(former), List.of(new UpgradeNemesis(former)), isSecured);
   }
 
   @Override
@@ -61,11 +63,18 @@ public final class ProcessTestbed implements Testbed {
     if (settings.stream().noneMatch(it -> it.strip().startsWith("snapshot."))) {
       all.addAll(FREQUENT_SNAPSHOTS);
     }
-    return ProcessCluster.plan(peers, work, all, planted);
+    return isSecured
+        ? ProcessCluster.planSecured(peers, work, all, planted)
+        : ProcessCluster.plan(peers, work, all, planted);
   }
 
   @Override
   public Testbed withPlanted(Path archive) {
-    return new ProcessTestbed(Optional.of(archive), nemeses);
+    return new ProcessTestbed(Optional.of(archive), nemeses, isSecured);
+  }
+
+  @Override
+  public Testbed secured() {
+    return new ProcessTestbed(planted, nemeses, true);
   }
 }

@@ -7,12 +7,11 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.clients.DriverProcess.Call;
+import io.holdfast.cli.http.ClientAccess;
 import io.holdfast.fixtures.Waits;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
@@ -50,7 +49,7 @@ final class Cell {
   private final SetUp setUp;
   private final Driver driver;
   private final List<String> endpoints;
-  private final Optional<Path> caFile;
+  private final ClientAccess access;
   private final List<Habit> habits = new ArrayList<>();
   private final List<Held> leases = new CopyOnWriteArrayList<>();
   private final List<CompletableFuture<?>> pending = new CopyOnWriteArrayList<>();
@@ -87,12 +86,12 @@ final class Cell {
   /**
    * @param name unique in the table
    */
-  Cell(String name, SetUp setUp, Driver driver, List<String> endpoints, Optional<Path> caFile) {
+  Cell(String name, SetUp setUp, Driver driver, List<String> endpoints, ClientAccess access) {
     this.name = name;
     this.setUp = setUp;
     this.driver = driver;
     this.endpoints = endpoints;
-    this.caFile = caFile;
+    this.access = access;
   }
 
   SetUp setUp() {
@@ -115,7 +114,8 @@ final class Cell {
       // A new client stays at its first peer, so an idle one is given only the leader's address.
       (habit.holds() ? endpoints : endpoints.subList(0, 1))
           .forEach(open.putArray("endpoints")::add);
-      caFile.ifPresent(file -> open.put("caFile", file.toString()));
+      access.caFile().ifPresent(file -> open.put("caFile", file.toString()));
+      access.token().ifPresent(token -> open.put("token", token));
       pending.add(send(open).answer().thenCompose(opened -> begin(habit)));
     }
   }

@@ -1,26 +1,23 @@
 package io.holdfast.chaos.failover;
 
 import io.holdfast.api.Reply.ClusterState;
+import io.holdfast.chaos.holdfast.cluster.Keychain;
 import io.holdfast.chaos.processes.ProcessCluster;
 import io.holdfast.cli.http.AdminClient;
-import io.holdfast.cli.http.HttpApi;
+import io.holdfast.cli.http.ClientAccess;
 import io.holdfast.cli.http.Problem;
-import io.holdfast.fixtures.Identity;
 import io.holdfast.fixtures.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
 
-/** Peer processes with default settings, with or without TLS, whose disks can hang. */
+/** Peer processes with default settings, plain or secured, whose disks can hang. */
 final class Cluster implements AutoCloseable {
   static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -28,38 +25,21 @@ final class Cluster implements AutoCloseable {
 
   private final ProcessCluster processes;
   private final Path folder;
-  private final Optional<Identity> identity;
-  private final Map<Integer, AdminClient> admins = new HashMap<>();
 
   /** A peer that says it leads. */
   record Leader(int peer, long term) {}
 
-  /**
-   * No peer runs until {@link #recover}.
-   *
-   * @param identity of every peer, for TLS
-   */
-  Cluster(int peers, Optional<Identity> identity, Path gatedFsync, Path folder)
-      throws IOException, GeneralSecurityException {
+  /** No peer runs until {@link #recover}. */
+  Cluster(int peers, boolean isSecured, Path gatedFsync, Path folder) throws IOException {
     this.folder = folder;
-    this.identity = identity;
-    List<String> settings = new ArrayList<>();
-    Optional<SSLContext> tls = Optional.empty();
-    if (identity.isPresent()) {
-      settings.add("tls.enabled = true");
-      settings.add("tls.certificate-file = " + identity.get().certificateFile());
-      settings.add("tls.key-file = " + identity.get().keyFile());
-      tls = Optional.of(identity.get().trusted());
-    }
-    processes = ProcessCluster.plan(peers, folder, settings, Optional.empty());
+    processes =
+        isSecured
+            ? ProcessCluster.planSecured(peers, folder, List.of(), Optional.empty())
+            : ProcessCluster.plan(peers, folder, List.of(), Optional.empty());
     for (int peer : processes.peers()) {
       String gate = Files.createFile(fsyncGate(peer)).toString();
       processes.setEnvironment(
           peer, Map.of("LD_PRELOAD", gatedFsync.toString(), "FSYNC_GATE", gate));
-      URI uri =
-          URI.create((tls.isEmpty() ? "http://" : "https://") + processes.clientAddress(peer));
-      HttpApi http = new HttpApi(List.of(uri), PROBE_TIMEOUT, null, tls);
-      admins.put(peer, new AdminClient(http).at(uri));
     }
   }
 
@@ -67,8 +47,12 @@ final class Cluster implements AutoCloseable {
     return processes;
   }
 
-  Optional<Path> caFile() {
-    return identity.map(Identity::certificateFile);
+  ClientAccess access() {
+    return Keychain.of(processes.clientAddress(1));
+  }
+
+  private AdminClient admin(int peer) {
+    return access().adminAt(processes.clientAddress(peer), PROBE_TIMEOUT);
   }
 
   /** The peer's fsyncs block while this file is locked, and each appends a byte to it. */
@@ -86,7 +70,7 @@ final class Cluster implements AutoCloseable {
 
   boolean isReady(int peer) throws InterruptedException {
     try {
-      return admins.get(peer).isReady();
+      return admin(peer).isReady();
     } catch (Problem silent) {
       return false;
     }
@@ -114,7 +98,7 @@ final class Cluster implements AutoCloseable {
         return Optional.empty();
       }
       try {
-        views.add(admins.get(peer).cluster().reply());
+        views.add(admin(peer).cluster().reply());
       } catch (Problem silent) {
         return Optional.empty();
       }

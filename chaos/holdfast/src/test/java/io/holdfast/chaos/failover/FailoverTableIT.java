@@ -5,17 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.failover.Programs.Language;
 import io.holdfast.cli.cluster.Folders;
-import io.holdfast.fixtures.Identity;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,13 +43,11 @@ class FailoverTableIT {
 
   @Test
   void noHealthyClientLosesALeaseOrATryWhenOnePeerFails(@TempDir Path work)
-      throws IOException, InterruptedException, GeneralSecurityException {
+      throws IOException, InterruptedException {
     Folders.delete(OUT);
     Files.createDirectories(OUT);
     Path gatedFsync = Programs.gatedFsync(work);
     List<SetUp> plain = setUps.stream().filter(it -> it != SetUp.TLS).toList();
-    Optional<Identity> identity =
-        setUps.contains(SetUp.TLS) ? Optional.of(Identity.create(work, "peer")) : Optional.empty();
     try {
       for (Language language : languages) {
         drivers.add(Driver.start(language, work, OUT));
@@ -60,12 +55,15 @@ class FailoverTableIT {
       for (int size : sizes) {
         if (!plain.isEmpty()) {
           String name = size + "-plain";
-          run(new Cluster(size, Optional.empty(), gatedFsync, work.resolve(name)), name, plain);
+          run(
+              new Cluster(size, /* isSecured= */ false, gatedFsync, work.resolve(name)),
+              name,
+              plain);
         }
-        if (identity.isPresent()) {
+        if (setUps.contains(SetUp.TLS)) {
           String name = size + "-tls";
           run(
-              new Cluster(size, identity, gatedFsync, work.resolve(name)),
+              new Cluster(size, /* isSecured= */ true, gatedFsync, work.resolve(name)),
               name,
               List.of(SetUp.TLS));
         }

@@ -72,7 +72,7 @@ final class Round {
         String name =
             "%s/%s/%s/%s.%s"
                 .formatted(peers(), word(fault), word(setUp), word(driver.language()), placing);
-        cells.add(new Cell(name, setUp, driver, endpoints, cluster.caFile()));
+        cells.add(new Cell(name, setUp, driver, endpoints, cluster.access()));
       }
     }
     return cells;

@@ -4,7 +4,7 @@ package io.holdfast.chaos.failover;
 enum SetUp {
   /** They know every peer's address. */
   DIRECT,
-  /** The same, with TLS. */
+  /** The same, secured as an installation is: TLS on both ports, and a token. */
   TLS,
   /** They know only a {@link Balancer}. */
   BALANCER

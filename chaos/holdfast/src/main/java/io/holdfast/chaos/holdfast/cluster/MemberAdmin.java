@@ -6,6 +6,7 @@ import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import io.holdfast.cli.cluster.Poll;
 import io.holdfast.cli.http.AdminClient;
+import io.holdfast.cli.http.ClientAccess;
 import io.holdfast.cli.http.Members;
 import io.holdfast.cli.http.Problem;
 import io.holdfast.cli.http.Response;
@@ -73,7 +74,7 @@ public final class MemberAdmin {
 
   /** Sends one request for a demotion to the peer at a place, and ignores the outcome. */
   public void requestDemotion(int place, int member) {
-    AdminClient admin = AdminClient.plainAt(cluster.clientAddress(place), ANSWER_PATIENCE);
+    AdminClient admin = adminAt(place);
     FutureTask<?> request = new FutureTask<>(() -> admin.demote(Integer.toString(member)));
     Thread thread = new Thread(request, "chaos-demotion");
     thread.setDaemon(true);
@@ -100,7 +101,7 @@ public final class MemberAdmin {
   /** Saves what the cluster holds, as {@code holdfast snapshot save} does. */
   public void saveBackup(Path file) throws IOException, InterruptedException {
     try {
-      AdminClient.plain(cluster.clientAddresses(), PATIENCE).downloadBackup(file);
+      new AdminClient(access().http(cluster.clientAddresses(), PATIENCE)).downloadBackup(file);
     } catch (Problem refused) {
       throw new IOException("no backup: " + refused.getMessage(), refused);
     }
@@ -109,6 +110,14 @@ public final class MemberAdmin {
   /** The member that leads, by the leader's own word. */
   public Optional<Integer> leader() throws IOException, InterruptedException {
     return list().reply().members().stream().filter(MemberRow::leader).findFirst().map(Members::id);
+  }
+
+  private ClientAccess access() {
+    return Keychain.of(cluster.clientAddress(1));
+  }
+
+  private AdminClient adminAt(int place) {
+    return access().adminAt(cluster.clientAddress(place), ANSWER_PATIENCE);
   }
 
   private Response<MemberList> list() throws IOException, InterruptedException {
@@ -131,8 +140,7 @@ public final class MemberAdmin {
     for (int peer : cluster.peers()) {
       if (cluster.condition(peer) == Condition.RUNNING) {
         try {
-          return Optional.of(
-              call.sendWith(AdminClient.plainAt(cluster.clientAddress(peer), ANSWER_PATIENCE)));
+          return Optional.of(call.sendWith(adminAt(peer)));
         } catch (Problem refused) {
           refusal.set("peer " + peer + ": " + refused.getMessage());
         }

@@ -54,7 +54,8 @@ public final class PeerProbe {
 
   private static <T> Optional<T> ask(String clientAddress, AdminClient.Call<T> call) {
     try {
-      return Optional.of(call.sendWith(AdminClient.plainAt(clientAddress, PATIENCE)));
+      return Optional.of(
+          call.sendWith(Keychain.of(clientAddress).adminAt(clientAddress, PATIENCE)));
     } catch (Problem silent) {
       return Optional.empty();
     } catch (InterruptedException e) {

@@ -71,7 +71,9 @@ public final class ContainerSettings {
     }
     Map<String, String> keys = configuration(peer.settings());
     keys.put("cluster.id", clusterId);
-    keys.put("peer.trust-network", "true");
+    if (!"true".equals(keys.get("peer-tls.enabled"))) {
+      keys.put("peer.trust-network", "true");
+    }
     keys.put("cluster.peers", String.join(",", peers));
     keys.put("peer.id", Integer.toString(member));
     // The top folder of a file system contains lost+found, and a peer needs an empty folder.

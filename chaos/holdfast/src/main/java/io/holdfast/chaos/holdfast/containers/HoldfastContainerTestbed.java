@@ -17,15 +17,18 @@ import java.util.stream.Stream;
 public final class HoldfastContainerTestbed implements Testbed {
   private final SystemUnderTest holdfast;
   private final Optional<Path> planted;
+  private final boolean isSecured;
 
   /** Peers without a planted bug. */
   public HoldfastContainerTestbed(SystemUnderTest holdfast) {
-    this(holdfast, Optional.empty());
+    this(holdfast, Optional.empty(), false);
   }
 
-  private HoldfastContainerTestbed(SystemUnderTest holdfast, Optional<Path> planted) {
+  private HoldfastContainerTestbed(
+      SystemUnderTest holdfast, Optional<Path> planted, boolean isSecured) {
     this.holdfast = holdfast;
     this.planted = planted;
+    this.isSecured = isSecured;
   }
 
   @Override
@@ -52,11 +55,18 @@ public final class HoldfastContainerTestbed implements Testbed {
   @Override
   public ClusterUnderTest create(int peers, Path work, List<String> settings)
       throws IOException, InterruptedException {
-    return new HoldfastContainers(holdfast, peers, Testbed.keys(settings), planted).create();
+    Optional<Path> secretsIn = isSecured ? Optional.of(work) : Optional.empty();
+    return new HoldfastContainers(holdfast, peers, Testbed.keys(settings), planted, secretsIn)
+        .create();
   }
 
   @Override
   public Testbed withPlanted(Path archive) {
-    return new HoldfastContainerTestbed(holdfast, Optional.of(archive));
+    return new HoldfastContainerTestbed(holdfast, Optional.of(archive), isSecured);
+  }
+
+  @Override
+  public Testbed secured() {
+    return new HoldfastContainerTestbed(holdfast, planted, true);
   }
 }

@@ -5,10 +5,13 @@ import io.holdfast.chaos.containers.ContainerCluster;
 import io.holdfast.chaos.holdfast.cluster.ClientProgram;
 import io.holdfast.chaos.holdfast.cluster.DataDirectories;
 import io.holdfast.chaos.holdfast.cluster.HoldfastCluster;
+import io.holdfast.chaos.holdfast.cluster.Keychain;
 import io.holdfast.chaos.system.SystemUnderTest;
+import io.holdfast.cli.cluster.ClusterSecrets;
 import io.holdfast.cli.cluster.Folders;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +23,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.MountableFile;
 
 /** Holdfast in containers, with replaceable members and stores, movable clocks and planted bugs. */
@@ -31,6 +36,12 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
   private static final int READABLE = 0644;
 
   private final Optional<Path> planted;
+
+  /** The folder for the secrets; empty for a cluster without TLS and principals. */
+  private final Optional<Path> secretsIn;
+
+  /** Generated with the first container, when the peers' addresses are known. */
+  private volatile @Nullable ClusterSecrets secrets;
 
   /** The numbers of the peers in the cluster, by place. */
   private final Map<Integer, Integer> members = new ConcurrentSkipListMap<>();
@@ -44,10 +55,15 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
   private int restores;
 
   HoldfastContainers(
-      SystemUnderTest system, int size, Map<String, String> settings, Optional<Path> planted)
+      SystemUnderTest system,
+      int size,
+      Map<String, String> settings,
+      Optional<Path> planted,
+      Optional<Path> secretsIn)
       throws IOException {
     super(system, size, settings);
     this.planted = planted;
+    this.secretsIn = secretsIn;
     preloadClocks();
     for (int peer = 1; peer <= size; peer++) {
       members.put(peer, peer);
@@ -61,10 +77,10 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
 
   @Override
   protected GenericContainer<?> newNode(int peer) {
-    GenericContainer<?> node =
-        super.newNode(peer)
-            .withCommand(command(peer).toArray(String[]::new))
-            .withEnv("HOLDFAST_JAVA_OPTS", ContainerSettings.JVM_OPTIONS);
+    GenericContainer<?> node = super.newNode(peer);
+    SystemUnderTest.Peer described = secretsIn.isPresent() ? secure(peer, node) : describe(peer);
+    node.withCommand(command(described).toArray(String[]::new))
+        .withEnv("HOLDFAST_JAVA_OPTS", ContainerSettings.JVM_OPTIONS);
     planted.ifPresent(
         jar ->
             node.withCopyFileToContainer(MountableFile.forHostPath(jar, READABLE), PLANTED)
@@ -74,9 +90,39 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
     return node;
   }
 
-  private List<String> command(int peer) {
+  /** Copies a member's secrets into its container, and returns it with their settings. */
+  private synchronized SystemUnderTest.Peer secure(int place, GenericContainer<?> node) {
+    SystemUnderTest.Peer peer = describe(place);
+    int member = memberId(place);
+    try {
+      ClusterSecrets issued = secrets;
+      if (issued == null) {
+        issued = ClusterSecrets.generate(secretsIn.orElseThrow(), peer.hosts());
+        secrets = issued;
+      }
+      issued.certify(member, peer.host());
+      Map<String, String> keys = issued.settings(member, ClusterSecrets.INSTALLED);
+      for (String key : keys.keySet()) {
+        if (key.endsWith("-file")) {
+          Path target = Path.of(keys.get(key));
+          // The certificate for clients names the place's address, and after a restore a member's
+          // number may recur at another place.
+          Path folder = issued.folderOf(key.startsWith("tls.") ? place : member);
+          byte[] content = Files.readAllBytes(folder.resolve(target.getFileName()));
+          node.withCopyToContainer(Transferable.of(content, READABLE), target.toString());
+        }
+      }
+      keys.putAll(peer.settings());
+      return new SystemUnderTest.Peer(place, peer.hosts(), keys);
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "peer " + place + " got no certificates: " + e.getMessage(), e);
+    }
+  }
+
+  private List<String> command(SystemUnderTest.Peer peer) {
     return ContainerSettings.command(
-        describe(peer), clusterId, List.copyOf(members.values()), this::peerPort);
+        peer, clusterId, List.copyOf(members.values()), this::peerPort);
   }
 
   private int peerPort(int peer) {
@@ -94,6 +140,7 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
 
   @Override
   public void startAll(Duration timeout) throws IOException, InterruptedException {
+    Optional.ofNullable(secrets).ifPresent(it -> Keychain.add(clientAddresses(), it));
     super.startAll(timeout);
     prepareClocks();
   }
@@ -193,7 +240,7 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
     }
     Path work = Files.createTempDirectory("holdfast-chaos");
     Path data = work.resolve("peer-1");
-    List<String> keys = new ArrayList<>(command(1));
+    List<String> keys = new ArrayList<>(command(describe(1)));
     keys.removeIf(word -> !word.contains("=") || word.startsWith("data.dir="));
     keys.add("data.dir=" + data);
     try {
@@ -228,5 +275,18 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
         .atDisk(script.formatted(memberId(peer), timeout.toMillis() / 10))
         .lines()
         .toList();
+  }
+
+  @Override
+  public synchronized void close() {
+    Optional.ofNullable(secrets).ifPresent(Keychain::remove);
+    super.close();
+    try {
+      if (secretsIn.isPresent()) {
+        Folders.delete(secretsIn.get());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -3,10 +3,12 @@ package io.holdfast.chaos.holdfast.nemesis;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.holdfast.cluster.ClientProgram;
 import io.holdfast.chaos.holdfast.cluster.HoldfastCluster;
+import io.holdfast.chaos.holdfast.cluster.Keychain;
 import io.holdfast.chaos.nemesis.Made;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.NemesisException;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** A client on another machine that takes as much as it can get, while the others work. */
@@ -14,6 +16,13 @@ record NeighbourNemesis(String name, String description) implements Nemesis {
   @Override
   public boolean mayEndServers() {
     return false;
+  }
+
+  @Override
+  public Optional<String> unsupportedWhy(ClusterUnderTest cluster) {
+    return Keychain.of(cluster.clientAddress(1))
+        .tls()
+        .map(any -> "its client has no TLS; run it without --secured");
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.holdfast.chaos.holdfast.nemesis;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.holdfast.cluster.HoldfastCluster;
+import io.holdfast.chaos.holdfast.cluster.Keychain;
 import io.holdfast.chaos.nemesis.Made;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Readiness;
@@ -76,11 +77,8 @@ record SnapshotNemesis() implements Nemesis {
       cluster.kill(receiver);
       long behind = cluster.status(leader).map(PeerStatus::commitIndex).orElse(0L);
       try (HoldfastClient client =
-          HoldfastClient.builder()
-              .endpoints(
-                  others.subList(1, others.size()).stream()
-                      .map(cluster::clientAddress)
-                      .toArray(String[]::new))
+          Keychain.clientOf(
+                  others.subList(1, others.size()).stream().map(cluster::clientAddress).toList())
               .listener(new ClientListener() {})
               .build()) {
         try {

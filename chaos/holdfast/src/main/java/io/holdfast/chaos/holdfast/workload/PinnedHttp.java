@@ -2,8 +2,13 @@ package io.holdfast.chaos.holdfast.workload;
 
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.LockDriver;
+import io.holdfast.chaos.holdfast.cluster.Keychain;
+import io.holdfast.cli.http.ClientAccess;
 import java.net.http.HttpClient;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -12,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 /** The surroundings of {@link HttpLocks} that stay at one real peer. */
 final class PinnedHttp implements HttpLocks.Surroundings {
   /** Each has threads that end only when it is collected, and a run opens hundreds of clients. */
-  private static final HttpClient SHARED = RealHttpCaller.newClient();
+  private static final Map<ClientAccess, HttpClient> SHARED =
+      Collections.synchronizedMap(new WeakHashMap<>());
 
   /** A peer refuses a few times during an election, and then keeps the request for the winner. */
   private static final long FIRST_RETRY_NANOS = 500_000;
@@ -45,6 +51,7 @@ final class PinnedHttp implements HttpLocks.Surroundings {
 
   @Override
   public HttpCaller callerOf(String endpoint) {
-    return new RealHttpCaller(SHARED, List.of(endpoint), loop);
+    HttpClient http = SHARED.computeIfAbsent(Keychain.of(endpoint), RealHttpCaller::newClient);
+    return new RealHttpCaller(http, List.of(endpoint), loop);
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.holdfast.workload;
 
 import io.holdfast.chaos.driver.ClientOptions;
+import io.holdfast.chaos.holdfast.cluster.Keychain;
 import io.holdfast.chaos.workload.Environment;
 import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.HoldfastClient;
@@ -55,9 +56,7 @@ record RealClients(Environment base) implements HoldfastEnvironment {
 
           @Override
           public HoldfastClient newClient(UnaryOperator<ClientBuilder> options) {
-            return options
-                .apply(HoldfastClient.builder().endpoints(endpoints().toArray(String[]::new)))
-                .build();
+            return options.apply(Keychain.clientOf(endpoints())).build();
           }
         });
   }

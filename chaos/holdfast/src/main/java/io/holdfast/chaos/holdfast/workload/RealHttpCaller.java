@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.holdfast.chaos.driver.OutcomeException;
+import io.holdfast.chaos.holdfast.cluster.Keychain;
+import io.holdfast.cli.http.ClientAccess;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -28,31 +30,34 @@ final class RealHttpCaller implements HttpCaller {
 
   private final HttpClient http;
   private final List<String> addresses;
+  private final ClientAccess access;
   private final Executor loop;
   private int turn;
 
   RealHttpCaller(List<String> addresses, Executor loop) {
-    this(newClient(), addresses, loop);
+    this(newClient(Keychain.of(addresses.get(0))), addresses, loop);
   }
 
   RealHttpCaller(HttpClient http, List<String> addresses, Executor loop) {
     this.http = http;
     this.addresses = addresses;
+    this.access = Keychain.of(addresses.get(0));
     this.loop = loop;
   }
 
-  static HttpClient newClient() {
-    return HttpClient.newBuilder()
-        .version(HttpClient.Version.HTTP_1_1)
-        .connectTimeout(CONNECT_PATIENCE)
-        .build();
+  static HttpClient newClient(ClientAccess access) {
+    HttpClient.Builder builder = HttpClient.newBuilder();
+    access.tls().ifPresent(builder::sslContext);
+    return builder.version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_PATIENCE).build();
   }
 
   @Override
   public CompletableFuture<Answer> call(String method, String path, @Nullable JsonNode body) {
     String address = addresses.get(turn++ % addresses.size());
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + address + path)).timeout(ANSWER_PATIENCE);
+        HttpRequest.newBuilder(URI.create(access.endpoint(address) + path))
+            .timeout(ANSWER_PATIENCE);
+    access.token().ifPresent(token -> request.header("authorization", "Bearer " + token));
     if (body == null) {
       request.method(method, BodyPublishers.noBody());
     } else {

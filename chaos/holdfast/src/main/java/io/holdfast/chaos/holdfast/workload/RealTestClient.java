@@ -2,6 +2,8 @@ package io.holdfast.chaos.holdfast.workload;
 
 import io.holdfast.chaos.driver.Answers;
 import io.holdfast.chaos.driver.ClientOptions;
+import io.holdfast.chaos.holdfast.cluster.Keychain;
+import io.holdfast.cli.http.ClientAccess;
 import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
@@ -27,12 +29,12 @@ final class RealTestClient implements TestClient {
   private volatile boolean dead;
 
   RealTestClient(List<String> endpoints, ClientOptions options, Executor callbacks) {
-    this(
-        endpoints,
-        options,
-        callbacks,
-        HoldfastClient.builder().listener(new ClientListener() {}),
-        null);
+    this(endpoints, options, callbacks, Keychain.of(endpoints.get(0)));
+  }
+
+  private RealTestClient(
+      List<String> endpoints, ClientOptions options, Executor callbacks, ClientAccess access) {
+    this(endpoints, options, callbacks, silentBuilder(access), access.tls().orElse(null));
   }
 
   RealTestClient(
@@ -52,6 +54,12 @@ final class RealTestClient implements TestClient {
             .callbackExecutor(callbacks)
             .transport(runtime, connector)
             .build();
+  }
+
+  private static ClientBuilder silentBuilder(ClientAccess access) {
+    ClientBuilder builder = HoldfastClient.builder().listener(new ClientListener() {});
+    access.token().ifPresent(builder::bearerToken);
+    return builder;
   }
 
   /** Remembers the connections, because they end with a dying process. */
