@@ -36,12 +36,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the configurations of {@code proxies.md}, with other addresses and paths only. */
+/** Runs the configurations of {@code proxies.md}, with other addresses, paths and bans only. */
 @Tag("slow")
 @Tag("nightly")
 class ProxiesIT {
@@ -65,6 +67,13 @@ class ProxiesIT {
   private final Set<String> disconnected = ConcurrentHashMap.newKeySet();
   private Optional<SSLContext> tls = Optional.empty();
 
+  @BeforeEach
+  void assumeProxies() {
+    assumeTrue(
+        Files.exists(Path.of(HAPROXY)) && Files.exists(Path.of(NGINX)),
+        "HAProxy and nginx (apt install haproxy nginx libnginx-mod-stream)");
+  }
+
   @AfterEach
   void stop() throws Exception {
     for (AutoCloseable part : started) {
@@ -75,17 +84,10 @@ class ProxiesIT {
   @ParameterizedTest
   @EnumSource
   void leasesAndRequestsOutliveAKilledLeader(Security security) throws Exception {
-    assumeTrue(
-        Files.exists(Path.of(HAPROXY)) && Files.exists(Path.of(NGINX)),
-        "HAProxy and nginx (apt install haproxy nginx libnginx-mod-stream)");
     LocalCluster cluster = startCluster(security);
-    List<String> proxies =
-        List.of(startHaproxy(cluster.plan(), security), startNginx(cluster.plan()));
+    List<String> proxies = startProxies(cluster, security, "");
     List<Holder> holders = new ArrayList<>();
     for (String proxy : proxies) {
-      Waits.await(proxy + " leads to every peer")
-          .ignoreExceptions()
-          .until(() -> peersBehind(proxy).size() == PEERS);
       for (int i = 0; i < 2 * PEERS; i++) {
         holders.add(hold(proxy, "lock-" + holders.size()));
       }
@@ -115,6 +117,49 @@ class ProxiesIT {
                 assertThat(folder.resolve("haproxy.log"))
                     .content()
                     .contains("lock-" + leader + " is DOWN"));
+    assertLeasesAreKept(holders);
+    for (String proxy : proxies) {
+      Waits.await(proxy + " leads to the others")
+          .until(() -> peersBehind(proxy).size() == PEERS - 1);
+    }
+    assertThat(connected).containsExactlyInAnyOrderElementsOf(proxies);
+  }
+
+  @Test
+  void theProxiesServeThroughAQuickRollingRestart() throws Exception {
+    LocalCluster cluster = startCluster(Security.PLAIN);
+    // nginx bans a peer that refuses a connection. A long ban makes the restart quick on any
+    // machine.
+    List<String> proxies = startProxies(cluster, Security.PLAIN, " fail_timeout=1h");
+    List<Holder> holders = new ArrayList<>();
+    for (String proxy : proxies) {
+      holders.add(hold(proxy, "lock-" + holders.size()));
+    }
+
+    for (int id = 1; id <= PEERS; id++) {
+      assertThat(cluster.peer(id).orElseThrow().stop(ChildProcess.STOP_TIMEOUT)).isTrue();
+      for (String proxy : proxies) {
+        assertThat(peersBehind(proxy)).as(proxy).doesNotContain(id);
+      }
+      cluster.start(id).awaitReady(TIMEOUT);
+    }
+
+    assertLeasesAreKept(holders);
+  }
+
+  private List<String> startProxies(LocalCluster cluster, Security security, String nginxOptions)
+      throws Exception {
+    List<String> proxies =
+        List.of(startHaproxy(cluster.plan(), security), startNginx(cluster.plan(), nginxOptions));
+    for (String proxy : proxies) {
+      Waits.await(proxy + " leads to every peer")
+          .ignoreExceptions()
+          .until(() -> peersBehind(proxy).size() == PEERS);
+    }
+    return proxies;
+  }
+
+  private static void assertLeasesAreKept(List<Holder> holders) throws InterruptedException {
     for (Holder holder : holders) {
       Lease lease = holder.lease();
       assertThat(holder.client().check(lease.lock(), lease.token())).isTrue();
@@ -123,11 +168,6 @@ class ProxiesIT {
         assertThat(next.token()).isGreaterThan(lease.token());
       }
     }
-    for (String proxy : proxies) {
-      Waits.await(proxy + " leads to the others")
-          .until(() -> peersBehind(proxy).size() == PEERS - 1);
-    }
-    assertThat(connected).containsExactlyInAnyOrderElementsOf(proxies);
   }
 
   private LocalCluster startCluster(Security security) throws Exception {
@@ -192,9 +232,13 @@ class ProxiesIT {
     return address;
   }
 
-  private String startNginx(ClusterPlan plan) throws Exception {
+  private String startNginx(ClusterPlan plan, String serverOptions) throws Exception {
     String address = freeAddress();
-    String text = printed("nginx", plan).get(0).replace("listen 7070", "listen " + address);
+    String text =
+        printed("nginx", plan)
+            .get(0)
+            .replace("listen 7070", "listen " + address)
+            .replaceAll("(server \\S+);", "$1" + serverOptions + ";");
     start(
         "nginx",
         text,
