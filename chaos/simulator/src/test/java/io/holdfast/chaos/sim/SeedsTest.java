@@ -58,6 +58,16 @@ class SeedsTest {
     assertThat(outcome.coverage().marks()).containsKey("sizes: forgotten text id runs again");
   }
 
+  /** A cancellation names the id that a peer gave to an acquire, whose hold still lasts. */
+  @Test
+  @Tag("slow")
+  void aFullStateEvictsTheGrantOfARequestWithoutAnId() {
+    SimOutcome outcome = SimRun.run(5021, SimOptions.DRAWN);
+
+    assertClean(outcome);
+    assertThat(outcome.coverage().marks()).containsKey("sizes: response evicted from a full state");
+  }
+
   /** All disks hang at a grant, and a wait of 211 ms cannot end in the log. */
   @Test
   @Tag("slow")

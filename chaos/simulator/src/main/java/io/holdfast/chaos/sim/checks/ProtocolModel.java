@@ -124,9 +124,10 @@ final class ProtocolModel {
     return List.of(reply);
   }
 
-  /** A lasting grant outlives its window. */
+  /** A lasting grant outlives its window, if its client has chosen the id. */
   private boolean isHeld(Stored response) {
-    return Responses.grants(response.reply()).stream().anyMatch(locks::isCurrent);
+    return !SessionModel.isGenerated(Objects.requireNonNull(response.request().requestId()))
+        && Responses.grants(response.reply()).stream().anyMatch(locks::isCurrent);
   }
 
   private boolean isWhollyHeld(Stored response) {
