@@ -194,7 +194,7 @@ final class PeerLink {
         case NOTHING -> {}
       }
     } catch (Exception e) {
-      forget(current); // the bundler connects anew
+      forget(current, e); // the bundler connects anew
     }
     return false;
   }
@@ -207,13 +207,15 @@ final class PeerLink {
       sentBytes.add(frame.getLength());
     } catch (Exception e) {
       droppedUnreachable.increment();
-      forget(begunOn);
+      forget(begunOn, e);
       keepInterrupt(e);
     }
   }
 
-  private void forget(PeerConnection broken) {
-    connection.compareAndSet(broken, null);
+  private void forget(PeerConnection broken, Exception cause) {
+    if (connection.compareAndSet(broken, null)) {
+      failures.failed(causeOf(cause) + " (" + broken.peerAddress() + ")", System.nanoTime());
+    }
     broken.abort();
   }
 

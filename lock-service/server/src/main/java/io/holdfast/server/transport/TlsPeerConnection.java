@@ -66,7 +66,8 @@ final class TlsPeerConnection extends TcpConnection implements PeerConnection {
     if (secured != null && !disowned) {
       link.securedBroke();
     }
-    Util.close(secured, plain);
+    Util.close(secured, sock);
+    Util.close(plain); // Read last: one that is made later finds its channel closed.
     super.doClose();
   }
 

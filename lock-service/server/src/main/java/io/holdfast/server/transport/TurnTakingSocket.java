@@ -27,6 +27,9 @@ import org.jgroups.util.Util;
  * decrypt nothing more.
  */
 final class TurnTakingSocket extends Socket {
+  /** A writer leaves one record. Only replies to a peer that asks and never reads can add more. */
+  private static final int UNSENT_BYTES_MAX = 64 << 10;
+
   private final ReentrantLock turn = new ReentrantLock(true);
   private final SocketChannel channel;
   private final Selector readable;
@@ -126,6 +129,9 @@ final class TurnTakingSocket extends Socket {
       }
     } catch (IOException e) {
       throw broken(e);
+    }
+    if (unsent.remaining() + fresh.remaining() > UNSENT_BYTES_MAX) {
+      throw new SocketException("the peer is not reading");
     }
     if (fresh.hasRemaining()) {
       unsent =
@@ -246,12 +252,20 @@ final class TurnTakingSocket extends Socket {
 
   @Override
   public void shutdownInput() throws IOException {
-    channel.shutdownInput();
+    try {
+      channel.shutdownInput();
+    } catch (IOException e) {
+      throw broken(e);
+    }
   }
 
   @Override
   public void shutdownOutput() throws IOException {
-    channel.shutdownOutput();
+    try {
+      channel.shutdownOutput();
+    } catch (IOException e) {
+      throw broken(e);
+    }
   }
 
   @Override
