@@ -130,11 +130,15 @@ record NightlyGroup(String name, List<String> faults, List<String> options, List
           return leftOut("it tests the default settings of Holdfast");
         }
       }
+      List<Fact> untested = new ArrayList<>();
       if (SECURED.contains(name) && offer.canSecure()) {
-        kept.addAll(List.of(RunCommand.SECURED, "true"));
+        if (Offer.hasOpenSsl()) {
+          kept.addAll(List.of(RunCommand.SECURED, "true"));
+        } else {
+          untested.add(new Fact("TLS and principals", "their certificates need openssl"));
+        }
       }
       List<String> all = Stream.concat(subject.stream(), mixed.stream()).toList();
-      List<Fact> untested = new ArrayList<>();
       for (String fault : all) {
         offer.withheldWhy(fault).ifPresent(why -> untested.add(new Fact("fault " + fault, why)));
       }

@@ -7,8 +7,11 @@ import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workloads;
+import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,9 +113,15 @@ final class Offer {
     return system.takesNightlySetting(setting.split("=", 2)[0]);
   }
 
-  /** Whether runs may have {@code --secured}. */
+  /** Whether the system has a secured configuration. */
   boolean canSecure() {
     return canSecure;
+  }
+
+  /** Whether this machine has the program that makes the certificates of a secured run. */
+  static boolean hasOpenSsl() {
+    return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "openssl")));
   }
 
   List<String> faults() {

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Element;
@@ -107,7 +109,9 @@ class NightlyCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void someGroupsAreSecuredAndTheSummaryNamesThem() {
+    assumeTrue(Offer.hasOpenSsl(), "OpenSSL (apt install openssl)");
     nightly(Map.of("crash", "valid", "disk", "valid", "members", "valid"));
 
     assertThat(started)
