@@ -58,6 +58,17 @@ class SeedsTest {
     assertThat(outcome.coverage().marks()).containsKey("sizes: forgotten text id runs again");
   }
 
+  /** A host is suspended beyond the maximum hold time, and a new leader extends its session. */
+  @Test
+  @Tag("slow")
+  void theServiceEndsTheRunOfASuspendedHostWhoseSessionSurvives() {
+    SimOutcome outcome = SimRun.run(5548, SimOptions.DRAWN);
+
+    assertClean(outcome);
+    assertThat(outcome.coverage().exemptions())
+        .containsKey("period: attempt lost by a fault or an administrator");
+  }
+
   /** A cancellation names the id that a peer gave to an acquire, whose hold still lasts. */
   @Test
   @Tag("slow")

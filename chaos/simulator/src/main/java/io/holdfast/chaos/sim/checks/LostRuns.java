@@ -5,7 +5,10 @@ import io.holdfast.chaos.sim.cluster.Ledger.Stake;
 import io.holdfast.locks.Command;
 import io.holdfast.raft.sim.SimWorld;
 
-/** An attempt is lost, or its success unrecorded, only with its session or by an administrator. */
+/**
+ * An attempt is lost, or its success unrecorded, only with its session, by an administrator, or at
+ * its maximum hold time.
+ */
 final class LostRuns {
   private final SimWorld world;
   private final SessionCheck sessions;
@@ -19,11 +22,15 @@ final class LostRuns {
 
   /**
    * Whether an administrator has ended the hold, or a fault has cost its session. A fault that the
-   * session has survived is no cause.
+   * session has survived is no cause, unless it has kept the client from ending the hold until the
+   * service did so, a TTL after the maximum hold time.
    */
   boolean hasCause(JobStart start, Stake hold) {
     long session = hold.session.id();
     return (hold.end != null && hold.end.command() instanceof Command.ForceRelease)
+        || (hold.end != null
+            && hold.end.command() instanceof Command.EndHolds
+            && causes.explain(start.host, hold.beganNanos))
         || sessions.isClosedByAdministrator(session)
         || (sessions.isLost(session, start.host)
             && causes.explain(start.host, sessions.renewedNanos(session)));
