@@ -132,11 +132,11 @@ record NightlyGroup(String name, List<String> faults, List<String> options, List
       }
       List<Fact> untested = new ArrayList<>();
       if (SECURED.contains(name) && offer.canSecure()) {
-        if (Offer.hasOpenSsl()) {
-          kept.addAll(List.of(RunCommand.SECURED, "true"));
-        } else {
-          untested.add(new Fact("TLS and principals", "their certificates need openssl"));
-        }
+        offer
+            .securedUnavailableWhy()
+            .ifPresentOrElse(
+                why -> untested.add(new Fact("TLS and principals", why)),
+                () -> kept.addAll(List.of(RunCommand.SECURED, "true")));
       }
       List<String> all = Stream.concat(subject.stream(), mixed.stream()).toList();
       for (String fault : all) {

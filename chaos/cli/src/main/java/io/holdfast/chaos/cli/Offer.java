@@ -7,11 +7,8 @@ import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workloads;
-import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +27,7 @@ final class Offer {
   private final boolean hasOwnClients;
 
   private final boolean canSecure;
+  private final Optional<String> securedUnavailableWhy;
   private final List<String> faults = new ArrayList<>();
   private final Map<String, String> withheld = new LinkedHashMap<>();
 
@@ -41,6 +39,7 @@ final class Offer {
     this.system = system;
     this.hasOwnClients = !(testbed instanceof HostTestbed);
     this.canSecure = secures(testbed);
+    this.securedUnavailableWhy = testbed.securedUnavailableWhy();
     for (Nemesis nemesis : testbed.nemeses()) {
       add(nemesis.name(), named, named.isEmpty() ? nemesis.onlyByNameWhy() : Optional.empty());
     }
@@ -118,10 +117,9 @@ final class Offer {
     return canSecure;
   }
 
-  /** Whether this machine has the program that makes the certificates of a secured run. */
-  static boolean hasOpenSsl() {
-    return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "openssl")));
+  /** Why this machine cannot run that configuration. */
+  Optional<String> securedUnavailableWhy() {
+    return securedUnavailableWhy;
   }
 
   List<String> faults() {

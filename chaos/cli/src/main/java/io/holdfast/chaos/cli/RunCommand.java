@@ -453,6 +453,10 @@ final class RunCommand implements Callable<Integer> {
     if (!secured) {
       return testbed;
     }
+    Optional<String> obstacle = testbed.flatMap(Testbed::securedUnavailableWhy);
+    if (obstacle.isPresent()) {
+      throw wrong(SECURED + ": " + obstacle.get());
+    }
     try {
       return Optional.of(
           testbed

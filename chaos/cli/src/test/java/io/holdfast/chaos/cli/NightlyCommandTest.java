@@ -21,6 +21,7 @@ import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.Workloads;
+import io.holdfast.cli.cluster.ClusterSecrets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -111,7 +112,7 @@ class NightlyCommandTest {
   @Test
   @Tag("slow")
   void someGroupsAreSecuredAndTheSummaryNamesThem() {
-    assumeTrue(Offer.hasOpenSsl(), "OpenSSL (apt install openssl)");
+    assumeTrue(ClusterSecrets.unavailableWhy().isEmpty(), "OpenSSL (apt install openssl)");
     nightly(Map.of("crash", "valid", "disk", "valid", "members", "valid"));
 
     assertThat(started)

@@ -53,7 +53,10 @@ public class ContainerCluster implements ClusterUnderTest {
   private Optional<LoopDisks> disks = Optional.empty();
   private String noLoopDisksWhy = "";
   private Capabilities capabilities = Capabilities.NONE;
-  private boolean exposesAddresses;
+
+  /** Assumed until the first containers exist. */
+  private boolean exposesAddresses = true;
+
   private boolean closed;
 
   /** A cluster that has nothing in Docker until {@link #create}. */
@@ -134,6 +137,11 @@ public class ContainerCluster implements ClusterUnderTest {
         new Fact(
             "Peers' data",
             disks.isPresent() ? "ext4 on loop devices" : "plain volumes: " + noLoopDisksWhy));
+  }
+
+  /** The host that clients dial for a peer: its own address, or that of its published port. */
+  protected String clientHost(String peerHost) throws IOException {
+    return exposesAddresses ? peerHost : DockerEngine.remoteHost().orElse(DockerEngine.LOOPBACK);
   }
 
   /** The container of a peer, not yet started. */
@@ -222,10 +230,15 @@ public class ContainerCluster implements ClusterUnderTest {
 
   /** Gives every peer a new container with the same data, and waits until all are ready. */
   void replaceAll(Duration timeout) throws IOException, InterruptedException {
+    replaceNodes();
+    startAll(timeout);
+  }
+
+  /** Gives every peer a {@link #newNode}, not yet started. */
+  protected final void replaceNodes() throws IOException, InterruptedException {
     for (int peer : peers()) {
       containers(peer).replace(newNode(peer));
     }
-    startAll(timeout);
   }
 
   SystemUnderTest system() {

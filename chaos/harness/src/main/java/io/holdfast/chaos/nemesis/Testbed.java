@@ -58,6 +58,11 @@ public interface Testbed {
     throw new UnsupportedOperationException(name() + " has no secured configuration");
   }
 
+  /** Why {@link #secured} runs cannot start on this machine, although others can. */
+  default Optional<String> securedUnavailableWhy() {
+    return Optional.empty();
+  }
+
   /** Parses lines of the form {@code key = value}. */
   static Map<String, String> keys(List<String> settings) {
     Map<String, String> keys = new TreeMap<>();

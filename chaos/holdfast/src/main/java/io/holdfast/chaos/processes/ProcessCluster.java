@@ -24,7 +24,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -431,7 +430,8 @@ public final class ProcessCluster implements HoldfastCluster {
       Path configuration = tenant(peer).configurationFile();
       if (Files.exists(configuration)) {
         Path copy = target.resolve(configuration.getFileName());
-        Files.copy(configuration, copy, StandardCopyOption.REPLACE_EXISTING);
+        Files.writeString(
+            copy, Files.readString(configuration).replaceAll("(?m)(-password = ).*", "$1hidden"));
       }
     }
   }

@@ -4,6 +4,7 @@ import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.holdfast.nemesis.HoldfastNemeses;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.cli.cluster.ClusterSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,5 +77,10 @@ public final class ProcessTestbed implements Testbed {
   @Override
   public Testbed secured() {
     return new ProcessTestbed(planted, nemeses, true);
+  }
+
+  @Override
+  public Optional<String> securedUnavailableWhy() {
+    return ClusterSecrets.unavailableWhy();
   }
 }

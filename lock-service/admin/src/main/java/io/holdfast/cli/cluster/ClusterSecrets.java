@@ -3,6 +3,7 @@ package io.holdfast.cli.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.cli.http.ClientAccess;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -10,6 +11,7 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +47,14 @@ public final class ClusterSecrets {
     this.application = access(folder, "application");
   }
 
+  /** Why this machine cannot generate them. */
+  public static Optional<String> unavailableWhy() {
+    return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+            .anyMatch(folder -> Files.isExecutable(Path.of(folder, "openssl")))
+        ? Optional.empty()
+        : Optional.of("the certificates need openssl, which was not found");
+  }
+
   /**
    * Generates them into the folder {@code secrets} of a directory, which the caller removes.
    *
@@ -57,8 +67,13 @@ public final class ClusterSecrets {
       // Peers on one host need distinct ports here, but no certificate or security key names them.
       arguments.add(hosts.get(i) + ":" + (7_800 + i) + ":" + (7_070 + i));
     }
-    runGenerator(folder, arguments);
-    return new ClusterSecrets(folder);
+    try {
+      runGenerator(folder, arguments);
+      return new ClusterSecrets(folder);
+    } catch (IOException e) {
+      Folders.delete(Objects.requireNonNull(folder.getParent()));
+      throw e;
+    }
   }
 
   /** Issues the certificates of a peer that joins, unless it has some. */

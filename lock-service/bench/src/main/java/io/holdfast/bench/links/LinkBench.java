@@ -1,6 +1,7 @@
 package io.holdfast.bench.links;
 
 import io.holdfast.cli.cluster.ClusterSecrets;
+import io.holdfast.cli.cluster.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,10 +106,14 @@ public final class LinkBench implements Callable<Integer> {
     System.out.println(
         "| kbit/s | ms | Log | Bytes / data | Seconds / copy / goal | Snapshot | Bytes / data | Seconds / copy / goal |");
     System.out.println("|--:".repeat(8) + "|");
-    for (int rate : rates) {
-      for (int delay : delays) {
-        measure(link, rate, delay);
+    try {
+      for (int rate : rates) {
+        for (int delay : delays) {
+          measure(link, rate, delay);
+        }
       }
+    } finally {
+      Folders.delete(directory.resolve("secrets"));
     }
     return missed && !etcd ? 3 : 0;
   }

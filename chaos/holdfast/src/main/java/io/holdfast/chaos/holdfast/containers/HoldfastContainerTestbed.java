@@ -7,6 +7,7 @@ import io.holdfast.chaos.holdfast.nemesis.HoldfastNemeses;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.system.SystemUnderTest;
+import io.holdfast.cli.cluster.ClusterSecrets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,5 +69,10 @@ public final class HoldfastContainerTestbed implements Testbed {
   @Override
   public Testbed secured() {
     return new HoldfastContainerTestbed(holdfast, planted, true);
+  }
+
+  @Override
+  public Optional<String> securedUnavailableWhy() {
+    return ClusterSecrets.unavailableWhy();
   }
 }

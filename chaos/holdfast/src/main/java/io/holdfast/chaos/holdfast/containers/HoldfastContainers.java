@@ -43,6 +43,9 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
   /** Generated with the first container, when the peers' addresses are known. */
   private volatile @Nullable ClusterSecrets secrets;
 
+  /** The hosts that the certificates for clients name. */
+  private volatile List<String> certified = List.of();
+
   /** The numbers of the peers in the cluster, by place. */
   private final Map<Integer, Integer> members = new ConcurrentSkipListMap<>();
 
@@ -97,10 +100,11 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
     try {
       ClusterSecrets issued = secrets;
       if (issued == null) {
-        issued = ClusterSecrets.generate(secretsIn.orElseThrow(), peer.hosts());
+        certified = clientHosts();
+        issued = ClusterSecrets.generate(secretsIn.orElseThrow(), certified);
         secrets = issued;
       }
-      issued.certify(member, peer.host());
+      issued.certify(member, clientHost(peer.host()));
       Map<String, String> keys = issued.settings(member, ClusterSecrets.INSTALLED);
       for (String key : keys.keySet()) {
         if (key.endsWith("-file")) {
@@ -118,6 +122,14 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
       throw new UncheckedIOException(
           "peer " + place + " got no certificates: " + e.getMessage(), e);
     }
+  }
+
+  private List<String> clientHosts() throws IOException {
+    List<String> dialed = new ArrayList<>();
+    for (String host : describe(1).hosts()) {
+      dialed.add(clientHost(host));
+    }
+    return dialed;
   }
 
   private List<String> command(SystemUnderTest.Peer peer) {
@@ -140,6 +152,11 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
 
   @Override
   public void startAll(Duration timeout) throws IOException, InterruptedException {
+    if (secrets != null && !certified.equals(clientHosts())) { // The ports had to be published.
+      Folders.delete(secretsIn.orElseThrow());
+      secrets = null;
+      replaceNodes();
+    }
     Optional.ofNullable(secrets).ifPresent(it -> Keychain.add(clientAddresses(), it));
     super.startAll(timeout);
     prepareClocks();

@@ -4,6 +4,7 @@ import io.holdfast.chaos.sim.cluster.Ledger.Entry;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
 import io.holdfast.locks.Command;
 import io.holdfast.raft.sim.SimWorld;
+import java.util.concurrent.TimeUnit;
 
 /**
  * An attempt is lost, or its success unrecorded, only with its session, by an administrator, or at
@@ -28,12 +29,18 @@ final class LostRuns {
   boolean hasCause(JobStart start, Stake hold) {
     long session = hold.session.id();
     return (hold.end != null && hold.end.command() instanceof Command.ForceRelease)
-        || (hold.end != null
-            && hold.end.command() instanceof Command.EndHolds
-            && causes.explain(start.host, hold.beganNanos))
+        || wasKeptFromEnding(start, hold)
         || sessions.isClosedByAdministrator(session)
         || (sessions.isLost(session, start.host)
             && causes.explain(start.host, sessions.renewedNanos(session)));
+  }
+
+  private boolean wasKeptFromEnding(JobStart start, Stake hold) {
+    long maximumNanos = TimeUnit.MILLISECONDS.toNanos(hold.asked.holdMillis());
+    return maximumNanos > 0
+        && hold.end != null
+        && hold.end.command() instanceof Command.EndHolds
+        && causes.explain(start.host, hold.beganNanos + maximumNanos);
   }
 
   /** The log has ended an attempt that counts, without a release. */
