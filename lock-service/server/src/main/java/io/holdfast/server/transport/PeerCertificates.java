@@ -162,7 +162,7 @@ final class PeerCertificates {
     }
     return failure instanceof FileSystemException
         ? "it cannot be opened"
-        : "it is not a PKCS #12 store; convert a PEM key with 'openssl pkcs12 -export', and import CAs with 'keytool -importcert'";
+        : "it is incomplete, or not a PKCS #12 store; convert a PEM key with 'openssl pkcs12 -export', and import CAs with 'keytool -importcert'";
   }
 
   /** Whether the certificate at the other end of an incoming connection is any peer's. */
