@@ -141,9 +141,7 @@ class UpgradeIT {
     peer.await("the period is granted", () -> ask.call().status() == 200);
     var grant = ask.call().json();
     assertThat(grant.path("period").asText()).isEqualTo("2025-06-0%dT00:00:00Z", day);
-    assertThat(grant.path("unconfirmed").asBoolean())
-        .as("only at level 10")
-        .isEqualTo(hasLevel10);
+    assertThat(grant.path("unconfirmed").asBoolean()).as("only at level 10").isEqualTo(hasLevel10);
     if (hasLevel10) {
       String start =
           "{'session':%s,'token':%s}".formatted(grant.get("session"), grant.get("token"));
