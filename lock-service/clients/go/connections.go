@@ -43,6 +43,7 @@ type connections struct {
 	// The last refusal for overload. It outlasts service, because keep-alives are served first.
 	overload      string
 	overloadUntil moment
+	starvedUntil  moment
 	// Until a configured address has failed too, a learned one that refuses may be a stranger's.
 	configuredFailed bool
 	distrusted       map[string]int // how often a certificate was refused at each address since the last welcome
@@ -134,20 +135,23 @@ func (s *connections) noteOverloadLocked(address, message string) {
 	s.overload, s.overloadUntil = address+": overloaded: "+message, s.now()+s.config.Timeout
 }
 
-// overloadSigns reports whether, within the last timeout, a peer has refused for overload, and whether
-// a handshake or this process has been slow.
-func (s *connections) overloadSigns() (refused, slow bool) {
+// overloadSigns reports what has happened within the last timeout: a peer has refused for overload,
+// a handshake or this process has been slow, and this process has been starved of the CPU.
+func (s *connections) overloadSigns() (refused, slow, starved bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.now() < s.overloadUntil, s.search != nil && s.search.isOverloaded(s.now())
+	return s.now() < s.overloadUntil, s.search != nil && s.search.isOverloaded(s.now()), s.now() < s.starvedUntil
 }
 
 // noteStarvation counts it as slow if this process has waited for the CPU for a tenth of the
 // timeout, because it may then not have read what the peers have sent.
 func (s *connections) noteStarvation(during *need) {
+	began := time.Now()
+	runtime.Gosched() // Timers may be punctual while the goroutines that have input wait.
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.origin.Sub(during.origin) > s.config.Timeout/10 {
+	if max(time.Since(began), s.origin.Sub(during.origin)) > s.config.Timeout/10 {
+		s.starvedUntil = s.now() + s.config.Timeout
 		s.troubles["this process"] = "it waits for the CPU"
 		s.search.overloaded(s.now())
 	}

@@ -11,6 +11,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"runtime"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -387,6 +388,35 @@ func TestAWaitOutlastsTheTimeoutIfItsProcessWasStarved(t *testing.T) {
 	_, err = client.Acquire(background, "a", Wait(3*time.Second))
 	mentions(t, err, "this process: it waits for the CPU")
 	equal(t, time.Since(began) >= 3*time.Second, true)
+}
+
+func TestOnlyATimeLimitLetsAStarvedProcessRetryMoreThanThreeTimes(t *testing.T) {
+	client, err := New(Config{Endpoints: []string{"127.0.0.1:1"}, Timeout: time.Second})
+	must(t, err)
+	defer client.Close()
+	l := client.link
+	need := l.need(time.Time{})
+	need.end()
+	l.mu.Lock()
+	l.advanceLocked() // No timer is left that could be late.
+	need.origin = l.origin
+	l.mu.Unlock()
+	retries := func(options terms) bool {
+		options.locks, options.waitEnd = []string{"a"}, time.Now().Add(time.Minute)
+		return (&standby{terms: &options, link: l, slowRetries: slowRetriesMax}).pauseAfter(background, ErrUnavailable)
+	}
+	equal(t, retries(terms{bounded: true}), false)
+
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	for range 1000 { // Together they keep the processor for three tenths of the timeout.
+		go func() {
+			for began := time.Now(); time.Since(began) < 300*time.Microsecond; {
+			}
+		}()
+	}
+	l.noteStarvation(need)
+	equal(t, retries(terms{}), false)
+	equal(t, retries(terms{bounded: true}), true)
 }
 
 func TestANameGetsOneHandshakeAtATimeAndItsAddressesTakeTurns(t *testing.T) {

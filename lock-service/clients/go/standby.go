@@ -34,8 +34,9 @@ func (s *standby) pauseAfter(ctx context.Context, err error) bool {
 	if !errors.Is(err, ErrUnavailable) && !(s.standsBy && errors.Is(err, ErrOutcomeUnknown)) {
 		return false
 	}
-	refused, slow := s.link.overloadSigns()
-	if !s.standsBy && !refused {
+	refused, slow, starved := s.link.overloadSigns()
+	// The timeout of a starved process says nothing about the cluster, so only the wait limits its retries.
+	if !s.standsBy && !refused && !(starved && s.bounded) {
 		if s.slowRetries++; !slow || s.slowRetries > slowRetriesMax {
 			return false
 		}
