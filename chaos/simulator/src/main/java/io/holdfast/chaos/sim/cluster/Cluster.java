@@ -75,12 +75,16 @@ public final class Cluster {
 
   /** A cluster whose limits no client reaches, on a network as in one data centre or region. */
   public static Cluster withDefaultLimits(SimWorld world, Plan plan) {
-    return new Cluster(world, plan, false, world.random(), false, Sizes.PRODUCTION);
+    return withSizes(world, plan, Sizes.PRODUCTION);
   }
 
   /** The same with drawn sizes of batches and windows, which change no response. */
   public static Cluster withDrawnSizes(SimWorld world, Plan plan) {
-    Sizes sizes = Sizes.draw(world.random().of("sizes", 0), false);
+    return withSizes(world, plan, Sizes.draw(world.random().of("sizes", 0), false));
+  }
+
+  /** The same with the given sizes. */
+  public static Cluster withSizes(SimWorld world, Plan plan, Sizes sizes) {
     return new Cluster(world, plan, false, world.random(), false, sizes);
   }
 

@@ -39,7 +39,7 @@ final class Operator {
   private static final long ANSWER_NANOS_MAX = 1_000_000_000L;
   private static final int PAUSE_NANOS_MAX = 250_000_000;
 
-  /** A request without an answer may take effect this late, because links and peers delay it. */
+  /** Links and running peers may delay a request without an answer for this long. */
   private static final long LATE_NANOS_MAX = 10_000_000_000L;
 
   private final SimWorld world;
@@ -245,8 +245,19 @@ final class Operator {
   private long begin() {
     long id = ++lastMessage;
     uncertain.add(id);
-    world.after(LATE_NANOS_MAX, () -> uncertain.remove(id));
+    world.after(LATE_NANOS_MAX, () -> expire(id));
     return id;
+  }
+
+  /** A paused peer may hold the request, and executes or forwards it when it resumes. */
+  private void expire(long id) {
+    long sinceNanos = world.now() - ANSWER_NANOS_MAX;
+    if (uncertain.contains(id)
+        && cluster.peers().stream().anyMatch(peer -> peer.pausedUntilNanos() > sinceNanos)) {
+      world.after(ANSWER_NANOS_MAX, () -> expire(id));
+    } else {
+      uncertain.remove(id);
+    }
   }
 
   void ask(Request request, Random choices, Runnable then) {

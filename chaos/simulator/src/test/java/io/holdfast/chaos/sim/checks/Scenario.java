@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.Limits;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
+import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
+import io.holdfast.chaos.sim.plan.Sizes;
 import io.holdfast.raft.core.ReplicationLimits;
 import io.holdfast.raft.core.Timing;
 import io.holdfast.raft.driver.NodeLimits;
@@ -15,20 +17,25 @@ import io.holdfast.raft.sim.SimWorld;
 import java.util.Set;
 
 /** A cluster for a scripted test, which unlike a seed keeps its meaning when the code changes. */
-final class Scenario {
+public final class Scenario {
   static final long TTL_MILLIS = 3_000;
 
-  final SimWorld world = new SimWorld(1, false);
+  public final SimWorld world = new SimWorld(1, false);
   final Plan plan;
-  final Cluster cluster;
+  public final Cluster cluster;
 
-  Scenario(int peers, SnapshotPolicy snapshots) {
+  public Scenario(int peers, SnapshotPolicy snapshots) {
+    this(peers, snapshots, Set.of(), Sizes.PRODUCTION);
+  }
+
+  /** The faults only shape the plan; none is injected. */
+  Scenario(int peers, SnapshotPolicy snapshots, Set<Fault> faults, Sizes sizes) {
     plan =
         new Plan(
             peers,
             1,
             0,
-            Set.of(),
+            faults,
             0,
             false,
             new Plan.Node(Timing.DEFAULT, snapshots, ReplicationLimits.DEFAULT, NodeLimits.DEFAULT),
@@ -38,11 +45,11 @@ final class Scenario {
             900_000,
             0,
             false);
-    cluster = Cluster.withDefaultLimits(world, plan);
+    cluster = Cluster.withSizes(world, plan, sizes);
   }
 
   /** Starts the peers, and returns their leader. */
-  ServicePeer start() {
+  public ServicePeer start() {
     cluster.peers().forEach(ServicePeer::start);
     pass(2_000);
     assertThat(cluster.ledger().level()).isEqualTo(Limits.FEATURE_LEVEL);
@@ -50,7 +57,7 @@ final class Scenario {
   }
 
   /** Lets time pass, in which no check may fail. */
-  void pass(long millis) {
+  public void pass(long millis) {
     world.runUntil(world.now() + millis * 1_000_000);
     assertThat(world.violation()).isEmpty();
   }
