@@ -145,10 +145,14 @@ public final class Calm implements ClientNetwork.Tap, Causes {
     return new Conditions(usable, term, lives, clocks.jumpedNanos(), disturbances);
   }
 
-  /** Each useless peer may cost a request timeout and a backoff. */
+  /**
+   * Each useless peer may cost a request timeout and a backoff. Clients also know the addresses of
+   * former and future peers, each of which refuses the connection and costs a backoff.
+   */
   private long searchNanos(List<ServicePeer> usable) {
     int useless = cluster.peers().size() - usable.size();
-    return 2 * SETTLE_NANOS
+    int vacant = plan.identities() - cluster.peers().size();
+    return (2 + vacant) * SETTLE_NANOS
         + useless * (plan.client().requestTimeoutMillis() * MILLI + SETTLE_NANOS);
   }
 
