@@ -9,7 +9,9 @@ import io.holdfast.chaos.sim.cluster.Ledger.Stake;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.LockStateMachine;
 import io.holdfast.raft.sim.SimWorld;
+import io.holdfast.service.Batch;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,10 +27,12 @@ import java.util.Map;
  * the entry that began it, the end must be committed within {@link #ROUNDS_MAX} rounds. A round is
  * over when a leader has applied all that was in its log when the round began, so a leader that
  * cannot commit, or hands leadership over, is not blamed. Rounds add up across terms: elections do
- * not extend the bound.
+ * not extend the bound. A round does not count if it committed as many other ends of that kind as a
+ * leader may have in flight, which only runs with small {@linkplain Batch batches} reach.
  *
- * <p>Nor does a restart. A stretch of short rounds counts for every later leader, less what may not
- * have been recorded (docs/http-api.md, "Timer accuracy"). The check reads no record of the log.
+ * <p>A restart does not extend the bound either. A stretch of short rounds counts for every later
+ * leader, less what may not have been recorded (docs/http-api.md, "Timer accuracy"). The check
+ * reads no record of the log.
  */
 final class TimedEnds implements Ledger.Listener {
   /** How often {@link #tick} is called. */
@@ -46,6 +50,7 @@ final class TimedEnds implements Ledger.Listener {
   private final SimWorld world;
   private final Ledger ledger;
   private final ClockBounds clocks;
+  private final Batch.Sizes sizes;
   private final Map<Stake, Timer> timers = new LinkedHashMap<>();
 
   /** The maxima of holds that began at a level at which a maximum also ends the kept lock. */
@@ -59,6 +64,8 @@ final class TimedEnds implements Ledger.Listener {
   private long roundTerm;
   private long roundIndex;
   private long roundBeganNanos;
+  private int waitsEndedInRound;
+  private int holdsEndedInRound;
 
   /** One life of a peer's process. */
   private record Life(ServicePeer peer, int number) {
@@ -93,10 +100,21 @@ final class TimedEnds implements Ledger.Listener {
     }
   }
 
-  TimedEnds(SimWorld world, Ledger ledger, ClockBounds clocks) {
+  TimedEnds(SimWorld world, Ledger ledger, ClockBounds clocks, Batch.Sizes sizes) {
     this.world = world;
     this.ledger = ledger;
     this.clocks = clocks;
+    this.sizes = sizes;
+  }
+
+  @Override
+  public void reached(Entry entry, LockStateMachine state) {
+    if (entry.command() instanceof Command.EndHolds ends) {
+      holdsEndedInRound += ends.holds().size();
+    } else if (entry.command() instanceof Command.CancelWait cancel
+        && cancel.reason() == Command.CancelReason.TIMEOUT) {
+      waitsEndedInRound++;
+    }
   }
 
   @Override
@@ -221,6 +239,14 @@ final class TimedEnds implements Ledger.Listener {
     roundTerm = leader.core().currentTerm();
     roundIndex = leader.core().lastEntry().index();
     roundBeganNanos = clocks.slowestNanos();
+    waitsEndedInRound = 0;
+    holdsEndedInRound = 0;
+  }
+
+  private boolean isRoundFullFor(Stake stake) {
+    return stake.isHold()
+        ? holdsEndedInRound >= sizes.of(Batch.EXPIRIES_IN_FLIGHT) * sizes.of(Batch.HOLDS_ENDED)
+        : waitsEndedInRound >= sizes.of(Batch.TIMEOUTS_IN_FLIGHT);
   }
 
   private void countRound(Stake stake, Timer timer, ServicePeer leader) {
@@ -230,7 +256,10 @@ final class TimedEnds implements Ledger.Listener {
     }
     long resumedNanos = Math.max(0, timer.recordedNanos) + timer.stretchNanos;
     long passedMillis = Math.max(roundBeganNanos - knownNanos, resumedNanos) / MILLI;
-    if (passedMillis > timer.millis + LATE_MILLIS && ++timer.roundsLate >= ROUNDS_MAX) {
+    boolean isLate = passedMillis > timer.millis + LATE_MILLIS;
+    if (isLate && isRoundFullFor(stake)) {
+      world.coverage().exempt("timed-end: late behind a full batch of other ends");
+    } else if (isLate && ++timer.roundsLate >= ROUNDS_MAX) {
       world.violate(
           "timed-end",
           "%s was due %d ms after %s, and still stands after at least %d ms under %s in term %d"

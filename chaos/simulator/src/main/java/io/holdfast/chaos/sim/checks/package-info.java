@@ -39,9 +39,9 @@
  *       retries and retention windows included. A rejected or unsent request has no entry. Each
  *       wait ends with an event; a busy acquire closes its new session if unused.
  *   <li>{@code timed-end}: Maximum holds, {@code keepFor} and bounded waits never end early on the
- *       fastest clock, and are late by at most 250 ms plus 6 commit rounds on the slowest; a
- *       restart costs only the unrecorded time. No lease is valid beyond {@code maxHold} or {@code
- *       endAfter}.
+ *       fastest clock, and are late by at most 250 ms plus 6 commit rounds on the slowest, not
+ *       counting rounds that commit a full batch of other ends; a restart costs only the unrecorded
+ *       time. No lease is valid beyond {@code maxHold} or {@code endAfter}.
  *   <li>{@code abandoned}: An abandoned hold or wait ends within 3 s for a steady client (later if
  *       a fault lost its request), and within 30 s of the last call for all. A steady client that
  *       has closed leaves none.
