@@ -79,6 +79,17 @@ class SeedsTest {
     assertThat(outcome.coverage().marks()).containsKey("sizes: response evicted from a full state");
   }
 
+  /** A try that recalls a cached lock fills a small window for longer than a wait of 64 ms. */
+  @Test
+  @Tag("slow")
+  void aFullWindowExplainsAShortWaitThatWasNeverSent() {
+    SimOutcome outcome = SimRun.run(7845, SimOptions.DRAWN);
+
+    assertClean(outcome);
+    assertThat(outcome.coverage().exemptions())
+        .containsKey("progress: bounded acquire delayed by a full window");
+  }
+
   /** All disks hang at a grant, and a wait of 211 ms cannot end in the log. */
   @Test
   @Tag("slow")

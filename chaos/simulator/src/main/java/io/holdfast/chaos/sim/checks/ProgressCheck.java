@@ -61,6 +61,7 @@ public final class ProgressCheck implements ClientNetwork.Tap {
     private final Budget requests = new Budget();
     private final Set<Connector.Connection> used = new HashSet<>();
     private final Map<Repeated, Budget> repeats = new HashMap<>();
+    private final BlockingTries tries;
     private long steadySinceNanos;
 
     /** When the latest refused greeting was sent, if none was accepted since; otherwise 0. */
@@ -68,6 +69,10 @@ public final class ProgressCheck implements ClientNetwork.Tap {
 
     /** A call that began before this time has met a refusal of the client's credentials. */
     private long deniedNanos;
+
+    private Traffic(ClientHost host) {
+      tries = new BlockingTries(host.windows().requests());
+    }
   }
 
   ProgressCheck(SimWorld world, ClientNetwork network, Plan plan, Calm calm, Causes causes) {
@@ -110,12 +115,19 @@ public final class ProgressCheck implements ClientNetwork.Tap {
       long waitMillis,
       @Nullable Throwable failure) {
     // A tenth covers fast clocks.
-    boolean isOver = world.now() - beganNanos >= waitMillis * MILLI * 9 / 10;
+    long overNanos = beganNanos + waitMillis * MILLI * 9 / 10;
+    boolean isOver = world.now() >= overNanos;
     boolean metFault =
         (waitMillis > 0 && isOver)
             ? causes.explainDelay(host, sinceNanos)
             : causes.explain(host, sinceNanos);
-    if (metFault
+    if (waitMillis > 0
+        && isOver
+        && !metFault
+        && isUnserved(failure)
+        && trafficOf(host).tries.blockedSince(overNanos)) {
+      world.coverage().exempt("progress: bounded acquire delayed by a full window");
+    } else if (metFault
         || !isOver
         || plan.isFastEnoughFor(waitMillis, network.delayNanosMax(host.number()))) {
       requireService(host, "bounded acquire", metFault, failure);
@@ -167,7 +179,7 @@ public final class ProgressCheck implements ClientNetwork.Tap {
   }
 
   private Traffic trafficOf(ClientHost host) {
-    return traffic.computeIfAbsent(host, none -> new Traffic());
+    return traffic.computeIfAbsent(host, Traffic::new);
   }
 
   @Override
@@ -188,6 +200,7 @@ public final class ProgressCheck implements ClientNetwork.Tap {
     Request request = exchange.request();
     Traffic own = trafficOf(host);
     limit(host, own.requests, REQUESTS_PER_SECOND_MAX, "requests");
+    own.tries.sent(request, world.now());
     long steadySinceNanos = calm.steadySince(host);
     // A search sends only greetings and probes, so these do not make a connection a used one.
     if (steadySinceNanos > world.now() || request instanceof Request.Hello) {
@@ -222,10 +235,11 @@ public final class ProgressCheck implements ClientNetwork.Tap {
   /** One refusal may be that of a second connection, which only looks for the leader. */
   @Override
   public void answered(ClientNetwork.Exchange exchange, Reply reply) {
+    Traffic own = trafficOf(exchange.client());
+    own.tries.answered(exchange.request(), world.now());
     if (!(exchange.request() instanceof Request.Hello)) {
       return;
     }
-    Traffic own = trafficOf(exchange.client());
     if (reply instanceof Reply.Failed failed
         && failed.error() == ErrorCode.UNAUTHORIZED
         && network.peerOf(exchange.client().number()).isEmpty()) {
