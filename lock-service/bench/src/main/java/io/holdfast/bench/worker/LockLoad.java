@@ -3,6 +3,7 @@ package io.holdfast.bench.worker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,6 +29,10 @@ public final class LockLoad implements AutoCloseable {
   private final LongAdder errors = new LongAdder();
   private final AtomicReference<@Nullable String> firstError = new AtomicReference<>();
   private final List<Thread> threads = new ArrayList<>();
+
+  /** On a machine that the first clients already load, starting the others can take minutes. */
+  private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
+
   private volatile long holdNanos;
   private volatile boolean ending;
 
@@ -47,6 +52,7 @@ public final class LockLoad implements AutoCloseable {
       threads.add(new Thread(() -> loop(client, lock), "client-" + i));
     }
     threads.forEach(Thread::start);
+    started.complete(null);
   }
 
   /**
@@ -81,6 +87,7 @@ public final class LockLoad implements AutoCloseable {
   private void loop(LockClient client, String lock) {
     AtomicReference<@Nullable Object> holder = exclusion.holderOf(lock);
     AtomicLong highestToken = exclusion.highestTokenOf(lock);
+    started.join();
     while (!ending) {
       long began = System.nanoTime();
       try {

@@ -5,9 +5,16 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Answers lines on the standard input with lines on the standard output, until the input ends. */
 final class Orders {
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
+
   private final PrintStream answers = System.out;
 
   /**
@@ -20,7 +27,21 @@ final class Orders {
   }
 
   private static void endDescendants() {
-    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+    end(ProcessHandle.current(), END_TIMEOUT);
+  }
+
+  /** Asks first, because a PostgreSQL server that is killed leaves its shared memory behind. */
+  static void end(ProcessHandle parent, Duration timeout) {
+    List<ProcessHandle> descendants = parent.descendants().toList();
+    List<ProcessHandle> children = parent.children().toList();
+    children.forEach(ProcessHandle::destroy);
+    CompletableFuture.allOf(
+            children.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+    // The first list has those whose parent has ended meanwhile.
+    Stream.concat(descendants.stream(), parent.descendants())
+        .forEach(ProcessHandle::destroyForcibly);
   }
 
   /** Carries out one line. */
