@@ -20,6 +20,7 @@
     <module>etcd</module>
     <module>redis</module>
     <module>hazelcast</module>
+    <module>postgres</module>
     <module>jgroups-raft</module>
     <module>sofa-jraft</module>
   </modules>

@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
     description = "Measure Holdfast and other lock services with the same load, in turns.",
     footer = {
       "",
-      "Outside the part 'zones', every system runs three members and one client process on this"
-          + " machine, with the same"
+      "Outside the part 'zones', every system runs three members (PostgreSQL one or two) and one"
+          + " client process on this machine, with the same"
           + " JVM and heap limit. Each round loads one system at a time while the others idle. A client is"
           + " a thread that acquires and releases a lock in a loop. Overlapping grants fail the"
           + " run. The parts 'cold-arrivals', 'arrivals' and 'restart' instead make acquires due at"
@@ -36,6 +36,7 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  holdfast compare --systems holdfast,zookeeper --rounds 3",
+      "  holdfast compare --systems holdfast,postgres-leases,postgres-advisory",
       "  holdfast compare --columns 64x64 --seconds 5 --failovers 5",
       "  holdfast compare --systems holdfast,etcd --parts arrivals,failover,restart",
       "  holdfast compare --systems holdfast --baseline ../last-release --rounds 9",

@@ -101,6 +101,20 @@ record Contender(
               "io.holdfast.bench.rivals.hazelcast.HazelcastCp$Factory",
               false,
               Requirement.libraries("hazelcast")),
+          pairs(
+              "postgres-leases",
+              "PostgreSQL leases",
+              "primary and standby, fsync",
+              "io.holdfast.bench.rivals.postgres.Postgres$Leases",
+              false,
+              Requirement.program("postgres", "postgresql", "postgres")),
+          pairs(
+              "postgres-advisory",
+              "PostgreSQL advisory",
+              "one server, memory",
+              "io.holdfast.bench.rivals.postgres.Postgres$Advisory",
+              false,
+              Requirement.program("postgres", "postgresql", "postgres")),
           commands(
               "raft-holdfast",
               "Holdfast's log",

@@ -21,7 +21,9 @@ final class Curves {
 
   /** Distinguishable with colour blindness. */
   private static final List<String> COLOURS =
-      List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#555555");
+      List.of(
+          "#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#555555", "#56b4e9", "#882255",
+          "#999933");
 
   private final String name;
   private final String title;

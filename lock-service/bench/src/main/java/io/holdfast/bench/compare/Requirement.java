@@ -1,18 +1,18 @@
 package io.holdfast.bench.compare;
 
+import io.holdfast.bench.worker.Executables;
 import io.holdfast.bench.worker.Worker;
 import io.holdfast.cli.cluster.ProcessCpu;
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
  * What a system needs to run.
  *
- * @param program a command on the path; empty if none is needed
+ * @param program a command that {@link Executables} finds; empty if none is needed
  * @param debianPackage which brings the command
  * @param module folder of its libraries below the rivals' folder; empty for the program's own
  */
@@ -35,7 +35,7 @@ record Requirement(String program, String debianPackage, String module) {
    * @param rivals folder of the rivals' modules
    */
   Optional<String> missing(Path rivals) {
-    if (!program.isEmpty() && !isOnPath(program)) {
+    if (!program.isEmpty() && Executables.find(program).isEmpty()) {
       return Optional.of(
           "the command '" + program + "' is not installed; apt-get install " + debianPackage);
     }
@@ -67,10 +67,5 @@ record Requirement(String program, String debianPackage, String module) {
   private static String placeOf(Class<?> type) {
     return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()))
         .toString();
-  }
-
-  private static boolean isOnPath(String program) {
-    return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
   }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
@@ -257,6 +258,33 @@ class ReportTest {
     // The vertical axis spans 1,000 to 10,000, from pixel 310 up to pixel 40.
     assertThat(lines.item(0).getAttributes().getNamedItem("points").getNodeValue())
         .isEqualTo("70.0,310.0 560.0,46.0");
+  }
+
+  @Test
+  void postgresIsReportedWithWhatItGuarantees() {
+    List<Contender> systems =
+        List.of(Contender.parse("postgres-leases"), Contender.parse("postgres-advisory"));
+    systems.forEach(it -> results.add(it.id(), "64x64", measured(1_000, "")));
+
+    assertThat(new Report(results, report.machine(), "", systems, report.plan()).markdown())
+        .contains("| PostgreSQL leases | primary and standby, fsync | 1,000 |")
+        .contains("| PostgreSQL advisory | one server, memory | 1,000 |");
+  }
+
+  @Test
+  void eachLockServiceHasItsOwnColourInAChart() {
+    List<Contender> systems =
+        Contender.ALL.stream().filter(it -> it.work() == Contender.Work.PAIRS).toList();
+    Curves curves = new Curves("clients", "Pairs", "clients", List.of(1));
+    for (Contender system : systems) {
+      results.add(system.id(), "1x1", measured(1_000, ""));
+      curves.add(system.title(), results, system, count -> new Load.Pairs(count, count));
+    }
+
+    assertThat(Pattern.compile("<polyline[^>]* stroke=\"(#\\w+)").matcher(curves.svg()).results())
+        .map(it -> it.group(1))
+        .hasSameSizeAs(systems)
+        .doesNotHaveDuplicates();
   }
 
   static Measured measured(long operations, String error) {
