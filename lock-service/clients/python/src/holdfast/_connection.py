@@ -8,14 +8,11 @@ from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, Protocol, cast
 
 from ._credentials import Credentials
 from ._loop import now_nanos
 from ._peer_connection import Kind, PeerConnection
-
-if TYPE_CHECKING:
-    from ._connections import Connections
 
 Message = dict[str, Any]
 
@@ -48,9 +45,25 @@ class Watch:
     observers: int = 0
 
 
+class Owner(Protocol):
+    """What a connection reports to."""
+
+    def slow_handshake(self) -> None: ...
+
+    def welcomed(self, connection: "Connection") -> None: ...
+
+    def watch(self) -> None: ...
+
+    def answered(self, connection: "Connection", kind: Kind, reply: Message) -> None: ...
+
+    def event(self, connection: "Connection", event: Message) -> None: ...
+
+    def ended(self, connection: "Connection", why: str, refusal: Message | None) -> None: ...
+
+
 class Connection(asyncio.Protocol):
     def __init__(
-        self, state: PeerConnection, credentials: Credentials, owner: "Connections", timeout: float
+        self, state: PeerConnection, credentials: Credentials, owner: Owner, timeout: float
     ) -> None:
         """The owner learns at once what happens. `timeout` is that of the handshake."""
         self._loop = asyncio.get_running_loop()

@@ -26,7 +26,7 @@ from ._errors import (
 from ._holds import Hold
 from ._link import Call, Link, Scope, SessionEndedError, failure
 from ._loop import Loop, first
-from ._session import AT_RISK_AFTER, Session
+from ._session import AT_RISK_AFTER, OpenAcquire, Session
 from ._standby import Retries, Standbys
 from ._threads import log
 
@@ -156,7 +156,7 @@ class Engine:
         return self._close(session, keeps, unanswered)
 
     async def _close(
-        self, session: Session | None, keeps: list[Message], unanswered: list[Acquisition]
+        self, session: Session | None, keeps: list[Message], unanswered: list[OpenAcquire]
     ) -> None:
         """Ends the session at the service if it answers soon. That uses up no unseen attempt."""
         try:

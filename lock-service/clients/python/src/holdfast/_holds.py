@@ -10,21 +10,17 @@ import asyncio
 import math
 import time
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import partial
-from typing import TYPE_CHECKING, Literal, NamedTuple
+from typing import Literal, NamedTuple, Protocol
 
-from ._connection import Message
+from ._connection import Connection, Message
 from ._errors import HoldfastError, LeaseLostError, LossReason, OutcomeUnknownError, UnrecordedError
-from ._link import Call, Moment, SessionEndedError, failure
+from ._link import Call, Link, Moment, SessionEndedError, failure
 from ._loop import first
 from ._threads import Outcome, log
-
-if TYPE_CHECKING:
-    from ._session import Session
-
 
 CLOCK_SECONDS_MAX = 1.0
 """Timers stop in a suspended machine, so the clock is read at least this often."""
@@ -56,11 +52,31 @@ def grants_in(message: Message) -> list[Grant]:
     return [Grant(it["lock"], it["token"]) for it in listed]
 
 
+class HoldingSession(Protocol):
+    """What holds and leases need of their session."""
+
+    link: Link
+    holds: "Holds"
+    ended: "asyncio.Future[None]"
+    at_risk: bool
+    loss: LossReason
+
+    def remaining(self) -> float: ...
+
+    def is_alive(self) -> bool: ...
+
+    def numbered_call(self, op: str, **fields: object) -> AbstractContextManager[Call]: ...
+
+    async def call(self, call: Call, deadline: float) -> tuple[Message, Connection]: ...
+
+    async def pause(self) -> None: ...
+
+
 @dataclass(eq=False)
 class Hold:
     """The state of a lease. Other threads may call `remaining` and `loss`."""
 
-    session: "Session"
+    session: HoldingSession
     grant: Grant
     seconds_max: float
     began: Moment = field(default_factory=Moment.now)
@@ -155,7 +171,7 @@ class Pending:
 
 
 class Holds:
-    def __init__(self, session: "Session") -> None:
+    def __init__(self, session: HoldingSession) -> None:
         self._session = session
         self.leases: dict[Grant, Hold] = {}
         self.pending: dict[int, Pending] = {}

@@ -11,7 +11,7 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from ._connection import Connection, Message
 from ._connections import Need
@@ -20,9 +20,6 @@ from ._holds import CLOCK_SECONDS_MAX, Grant, Holds, grants_in
 from ._link import Call, Link, Moment, Scope, SessionEndedError
 from ._loop import first
 from ._threads import log
-
-if TYPE_CHECKING:
-    from ._acquire import Acquisition
 
 # Fractions of the TTL.
 RENEW_AFTER = 1 / 3
@@ -34,6 +31,14 @@ RETRY_AFTER = 1 / 24
 INDEXES_KEPT = 8
 RESPONSES_REMEMBERED = 1024
 """The service forgets a response once the session has so many with higher request ids."""
+
+
+class OpenAcquire(Protocol):
+    """What a closing client needs of an acquire whose request id is still open."""
+
+    def may_have_period(self) -> bool: ...
+
+    async def withdraw_at_close(self, deadline: float, scope: Scope) -> None: ...
 
 
 class Session:
@@ -62,7 +67,7 @@ class Session:
         self._attached: Connection | None = None
         self.lost_omitted = 0
         self._last_number = 0
-        self.open_numbers: dict[int, Acquisition | None] = {}
+        self.open_numbers: dict[int, OpenAcquire | None] = {}
         self._unanswered: dict[int, asyncio.Future[None]] = {}
         """Each future is done when its request is inside the window, and so may be sent."""
         self._lowest = 1
@@ -240,7 +245,7 @@ class Session:
             Grant(report["lock"], report["token"]), "hold-expired" if expired else "revoked"
         )
 
-    def open_number(self, acquisition: "Acquisition | None" = None) -> int:
+    def open_number(self, acquisition: OpenAcquire | None = None) -> int:
         """A new request id. The service keeps its answer until `close_number`."""
         self._last_number += 1
         self.open_numbers[self._last_number] = acquisition
