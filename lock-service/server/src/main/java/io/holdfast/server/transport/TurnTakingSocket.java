@@ -206,6 +206,7 @@ final class TurnTakingSocket extends Socket {
 
   /** The kernel closes a channel only once no selector has it. */
   @Override
+  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // It must end a send that has the lock.
   public void close() {
     Util.close(channel, readable, writable);
   }
