@@ -133,8 +133,11 @@ record Contender(
 
   static final Contender HOLDFAST = parse("holdfast");
 
-  /** Runs only if {@code --systems} names it. */
   static final Contender SECURED = parse("holdfast-secured");
+
+  /** These run only if {@code --systems} names them. */
+  static final List<Contender> ON_REQUEST =
+      List.of(SECURED, parse("postgres-leases"), parse("postgres-advisory"));
 
   /** The build that {@code --baseline} names. */
   static final Contender BASELINE =

@@ -21,7 +21,7 @@ final class SystemOptions {
       paramLabel = "NAME",
       split = ",",
       description = {
-        "Which systems (default: all that can run, except holdfast-secured).",
+        "Which systems (default: all that can run, except holdfast-secured and PostgreSQL).",
         "Known: ${sys:holdfast.systems}."
       })
   private @Nullable List<String> systems;
@@ -60,7 +60,7 @@ final class SystemOptions {
         systems != null
             ? check.parsed(systems, Contender::parse, "--systems")
             : Contender.ALL.stream()
-                .filter(it -> !it.equals(Contender.SECURED))
+                .filter(it -> !Contender.ON_REQUEST.contains(it))
                 .filter(it -> !full || it.work() == Contender.Work.PAIRS)
                 .toList();
     List<Contender> found = new ArrayList<>();
