@@ -2,6 +2,7 @@ package io.holdfast.service;
 
 import io.holdfast.api.Op;
 import io.holdfast.api.Request;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class PromptRefusals {
 
   /** Counts an attempt, and returns whether it may be refused at once. */
   boolean admit(String client, Request request, long nowNanos) {
+    forgetOld(nowNanos);
     int ofAnyLock = count(new Key(client, request.op(), request.session(), null), nowNanos);
     int ofThisLock =
         request.lock() == null
@@ -45,10 +47,17 @@ final class PromptRefusals {
     return ofThisLock < IN_A_ROW_MAX && ofAnyLock < ACROSS_LOCKS_MAX;
   }
 
+  private void forgetOld(long nowNanos) {
+    Iterator<Row> oldest = rows.values().iterator();
+    while (oldest.hasNext() && nowNanos - oldest.next().lastNanos() >= forgetNanos) {
+      oldest.remove();
+    }
+  }
+
   /** Returns the number of attempts in a row before this one. */
   private int count(Key key, long nowNanos) {
     Row row = rows.remove(key);
-    int before = row == null || nowNanos - row.lastNanos() >= forgetNanos ? 0 : row.attempts();
+    int before = row == null ? 0 : row.attempts();
     if (rows.size() >= REQUESTS_MAX) {
       rows.remove(rows.keySet().iterator().next());
     }

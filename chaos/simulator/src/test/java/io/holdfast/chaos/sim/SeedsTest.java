@@ -90,6 +90,13 @@ class SeedsTest {
         .containsKey("progress: bounded acquire delayed by a full window");
   }
 
+  /** One peer refuses hundreds of different requests during a long outage. */
+  @Test
+  @Tag("slow")
+  void aPeerForgetsTheRequestsThatItRefusedLongAgo() {
+    assertClean(SimRun.run(8009, SimOptions.DRAWN));
+  }
+
   /** All disks hang at a grant, and a wait of 211 ms cannot end in the log. */
   @Test
   @Tag("slow")
