@@ -96,13 +96,13 @@ public final class LinkBench implements Callable<Integer> {
     if (secured && etcd) {
       return refuse("--secured cannot be combined with --etcd");
     }
+    Link link = new Link(checkout);
     if (secured) {
       List<String> hosts =
           IntStream.rangeClosed(1, LinkedCluster.FAR).mapToObj(LinkedCluster::clientHost).toList();
       secrets = Optional.of(ClusterSecrets.generate(directory, hosts));
       System.out.println("Secured: TLS on both ports, and principals.\n");
     }
-    Link link = new Link(checkout);
     System.out.println(
         "| kbit/s | ms | Log | Bytes / data | Seconds / copy / goal | Snapshot | Bytes / data | Seconds / copy / goal |");
     System.out.println("|--:".repeat(8) + "|");
