@@ -6,12 +6,14 @@ import io.holdfast.raft.core.Timing;
 import io.holdfast.raft.driver.CatchUp;
 import io.holdfast.raft.driver.SnapshotPolicy;
 import io.holdfast.raft.message.Message.AppendEntries;
+import io.holdfast.raft.message.Message.FoundingRequest;
 import io.holdfast.raft.message.Message.InstallSnapshot;
 import io.holdfast.raft.sim.PeerNetwork;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -144,6 +146,25 @@ class SlowLinkScenarioTest {
     scene.catchUpWithin(11_000);
     assertThat(messages).hasValueGreaterThan(160);
     assertThat(scene.carriedBytes()).isLessThan(1_250_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 35, 40", "200, 7, 10", "400, 7, 10"})
+  void aLeaderIntroducesItselfLessOftenWithALongElectionTimeout(
+      int delayMillis, int least, int most) {
+    Scene scene = new Scene(new Case(Lacks.LOG, 1_000, delayMillis, 500), 500);
+    scene.cluster.agree("caught up", 3);
+    scene.network.cut(scene.follower.id(), scene.leader.id());
+    AtomicInteger introductions = new AtomicInteger();
+    scene.network.dropWhen(
+        (to, message) -> {
+          if (to.equals(scene.follower.id()) && message instanceof FoundingRequest) {
+            introductions.incrementAndGet();
+          }
+          return false;
+        });
+    scene.cluster.runMillis(2_000L + delayMillis);
+    assertThat(introductions).hasValueBetween(least, most);
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Looks after peers that should send something and do not. First this peer introduces itself,
@@ -20,21 +21,38 @@ import java.util.TreeMap;
  * need not speak to each other, such as two followers, keep their connection.
  */
 final class SilenceWatch {
-  private static final int HEARTBEATS_UNTIL_INTRODUCTION = 2;
+  private static final int PAUSES_UNTIL_INTRODUCTION = 2;
+
+  /** A long election timeout means distant peers, whose replies are late without any fault. */
+  private static final int LEADER_PAUSES_PER_TIMEOUT = 6;
+
+  /** A transport takes only a steady series of introductions for a sign of a broken connection. */
+  private static final long LEADER_PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final RaftCore core;
   private final Transport transport;
   private final long silenceNanos;
   private final long checkNanos;
+
+  /**
+   * Between a leader's introductions. Other peers send one in every check: they send no heartbeats,
+   * and a peer with an empty store must hear them before it bootstraps a cluster.
+   */
+  private final long leaderPauseNanos;
+
   private final SortedMap<PeerId, Long> quietSince = new TreeMap<>();
   private long nextCheckNanos;
+  private long introducedNanos;
 
   SilenceWatch(RaftCore core, Transport transport, Timing timing, long nowNanos) {
     this.core = core;
     this.transport = transport;
     this.silenceNanos = timing.silenceNanos();
     this.checkNanos = timing.heartbeatNanos();
+    long share = timing.electionTimeoutMinNanos() / LEADER_PAUSES_PER_TIMEOUT;
+    this.leaderPauseNanos = Math.max(checkNanos, Math.min(share, LEADER_PAUSE_NANOS_MAX));
     this.nextCheckNanos = nowNanos;
+    this.introducedNanos = nowNanos;
   }
 
   /**
@@ -59,6 +77,8 @@ final class SilenceWatch {
       return;
     }
     nextCheckNanos = nowNanos + checkNanos;
+    long pauseNanos = core.role() == Role.LEADER ? leaderPauseNanos : checkNanos;
+    boolean introduces = nowNanos - introducedNanos >= pauseNanos;
     List<PeerId> expected = expected();
     quietSince.keySet().retainAll(expected);
     for (PeerId peer : expected) {
@@ -66,7 +86,8 @@ final class SilenceWatch {
       if (quietNanos >= silenceNanos && transport.dropIfSilent(peer)) {
         quietSince.put(peer, nowNanos);
       }
-      if (quietNanos >= HEARTBEATS_UNTIL_INTRODUCTION * checkNanos) {
+      if (introduces && quietNanos >= PAUSES_UNTIL_INTRODUCTION * pauseNanos) {
+        introducedNanos = nowNanos;
         core.peerSilent(peer);
       }
     }

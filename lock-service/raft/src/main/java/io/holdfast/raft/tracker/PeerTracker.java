@@ -36,6 +36,12 @@ public final class PeerTracker {
   /** A catch-up survives a silence of this many election timeouts, as for a reconnect. */
   private static final int CATCH_UP_SILENT_TIMEOUTS_MAX = 10;
 
+  /**
+   * A longer election timeout means distant peers. They answer many earlier heartbeats before they
+   * can answer a probe or an empty append, so it is repeated only after a quarter of the excess.
+   */
+  private static final long NEAR_ELECTION_TIMEOUT_NANOS_MAX = 600_000_000;
+
   private static final long ELECTION_TIMEOUT_NANOS_DEFAULT = 300_000_000;
 
   private final PeerId peer;
@@ -57,6 +63,7 @@ public final class PeerTracker {
   private long toldCommit;
   private long fetchTicket;
   private boolean emptyAppendDue;
+  private long repeatNotBeforeNanos;
   private long matchAtLastHeartbeat = -1;
   private boolean spare;
   private long sentAllIndex = -1;
@@ -75,6 +82,7 @@ public final class PeerTracker {
     this.nextIndex = nextIndex;
     this.lastHeardNanos = nowNanos;
     this.askedNanos = nowNanos;
+    this.repeatNotBeforeNanos = nowNanos;
     this.limits = limits;
     this.inflights = new SendWindow(limits.inflightBytesMax(), limits.electionTimeoutNanos());
   }
@@ -176,6 +184,10 @@ public final class PeerTracker {
   /** An append with these entries leaves, which is {@code lastIndex - nextIndex + 1} entries. */
   public void sentEntries(long lastIndex, long payloadBytes, long nowNanos) {
     emptyAppendDue = false;
+    if (state == State.PROBE || lastIndex < nextIndex) {
+      long excessNanos = limits.electionTimeoutNanos() - NEAR_ELECTION_TIMEOUT_NANOS_MAX;
+      repeatNotBeforeNanos = nowNanos + excessNanos / 4;
+    }
     switch (state) {
       case PROBE -> {
         probePaused = true;
@@ -316,6 +328,7 @@ public final class PeerTracker {
   private void resetFlow() {
     paced = true;
     probeSent = false;
+    repeatNotBeforeNanos = lastHeardNanos;
     probePaused = false;
     emptyAppendDue = false;
     fetchTicket = 0;
@@ -365,6 +378,9 @@ public final class PeerTracker {
    * @param confirmsRound whether the peer follows the commit index that it was told
    */
   public void heartbeatAnswered(boolean confirmsRound) {
+    if (lastHeardNanos - repeatNotBeforeNanos < 0) {
+      return;
+    }
     switch (state) {
       case PROBE -> probePaused = false;
       case REPLICATE -> {

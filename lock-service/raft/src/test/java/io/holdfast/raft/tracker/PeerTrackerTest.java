@@ -10,6 +10,8 @@ class PeerTrackerTest {
   private static final long TICKET = 7;
 
   private final PeerTracker tracker = new PeerTracker(new PeerId(2), 0, 61, 0, 4, 1_000);
+  private final PeerTracker distant =
+      new PeerTracker(new PeerId(2), 0, 61, 0, new PeerTracker.Limits(4, 1_000, 1_200_000_000));
 
   @BeforeEach
   void entriesAreReadForThePlaceAfterTheMatch() {
@@ -56,6 +58,39 @@ class PeerTrackerTest {
     tracker.heard(stallNanos + 1_300_000_000);
     tracker.heartbeatAnswered(true);
     assertThat(tracker.isEmptyAppendDue()).isTrue();
+  }
+
+  @Test
+  void aBurstOfHeartbeatAnswersRepeatsAProbeOnce() {
+    distant.becomeProbe(61);
+    distant.sentEntries(61, 10, 0);
+
+    assertThat(emptyAppendsAfterBurst(150_000_000)).isOne();
+    assertThat(emptyAppendsAfterBurst(350_000_000)).as("after a pause").isOne();
+  }
+
+  @Test
+  void aBurstOfHeartbeatAnswersAsksOnceForALostWindow() {
+    distant.matched(60, 60);
+    for (int index = 61; index <= 64; index++) {
+      distant.sentEntries(index, 10, 0);
+    }
+
+    assertThat(emptyAppendsAfterBurst(1_000_000_000)).isOne();
+    assertThat(emptyAppendsAfterBurst(1_200_000_000)).as("after a pause").isOne();
+  }
+
+  private int emptyAppendsAfterBurst(long nowNanos) {
+    int sent = 0;
+    for (int answer = 0; answer < 10; answer++) {
+      distant.heard(nowNanos + answer);
+      distant.heartbeatAnswered(true);
+      if (distant.maySendEntries() || distant.isEmptyAppendDue()) {
+        distant.sentEntries(distant.nextIndex() - 1, 0, nowNanos + answer);
+        sent++;
+      }
+    }
+    return sent;
   }
 
   @Test
