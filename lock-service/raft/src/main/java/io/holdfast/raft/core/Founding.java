@@ -40,7 +40,7 @@ final class Founding {
   /** A member of a cluster without a leader campaigns in each timeout, so it is heard by then. */
   private static final int TIMEOUTS_WITHOUT_CLUSTER = 3;
 
-  /** Each voter that misses a peer introduces itself within this time, whatever its role. */
+  /** Each voter that misses a peer sends it an introduction or a heartbeat within this time. */
   private static final int HEARTBEATS_UNTIL_HEARD = 6;
 
   private final RaftState state;

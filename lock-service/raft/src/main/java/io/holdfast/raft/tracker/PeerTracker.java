@@ -42,6 +42,9 @@ public final class PeerTracker {
    */
   private static final long NEAR_ELECTION_TIMEOUT_NANOS_MAX = 600_000_000;
 
+  /** Near peers may have a long timeout too, and a lost append must not stall them for seconds. */
+  private static final long REPEAT_PAUSE_NANOS_MAX = 200_000_000;
+
   private static final long ELECTION_TIMEOUT_NANOS_DEFAULT = 300_000_000;
 
   private final PeerId peer;
@@ -186,7 +189,7 @@ public final class PeerTracker {
     emptyAppendDue = false;
     if (state == State.PROBE || lastIndex < nextIndex) {
       long excessNanos = limits.electionTimeoutNanos() - NEAR_ELECTION_TIMEOUT_NANOS_MAX;
-      repeatNotBeforeNanos = nowNanos + excessNanos / 4;
+      repeatNotBeforeNanos = nowNanos + Math.min(excessNanos / 4, REPEAT_PAUSE_NANOS_MAX);
     }
     switch (state) {
       case PROBE -> {

@@ -80,6 +80,19 @@ class PeerTrackerTest {
     assertThat(emptyAppendsAfterBurst(1_200_000_000)).as("after a pause").isOne();
   }
 
+  @Test
+  void aLostProbeIsRepeatedSoonHoweverLongTheElectionTimeout() {
+    PeerTracker patient =
+        new PeerTracker(new PeerId(2), 0, 61, 0, new PeerTracker.Limits(4, 1_000, 60_000_000_000L));
+    patient.becomeProbe(61);
+    patient.sentEntries(61, 10, 0);
+
+    patient.heard(200_000_000);
+    patient.heartbeatAnswered(true);
+
+    assertThat(patient.maySendEntries() || patient.isEmptyAppendDue()).isTrue();
+  }
+
   private int emptyAppendsAfterBurst(long nowNanos) {
     int sent = 0;
     for (int answer = 0; answer < 10; answer++) {
