@@ -124,7 +124,8 @@ public final class ProgressCheck implements ClientNetwork.Tap {
     if (waitMillis > 0
         && isOver
         && !metFault
-        && isUnserved(failure)
+        && failure instanceof UnavailableException
+        && waitMillis * MILLI <= BlockingTries.ANSWER_NANOS_MAX
         && trafficOf(host).tries.blockedSince(overNanos)) {
       world.coverage().exempt("progress: bounded acquire delayed by a full window");
     } else if (metFault

@@ -9,7 +9,6 @@ import io.holdfast.chaos.sim.cluster.Ledger.Stake;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
-import io.holdfast.locks.LockStateMachine;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.service.Batch;
 import java.util.HashMap;
@@ -108,16 +107,6 @@ final class TimedEnds implements Ledger.Listener {
   }
 
   @Override
-  public void reached(Entry entry, LockStateMachine state) {
-    if (entry.command() instanceof Command.EndHolds ends) {
-      holdsEndedInRound += ends.holds().size();
-    } else if (entry.command() instanceof Command.CancelWait cancel
-        && cancel.reason() == Command.CancelReason.TIMEOUT) {
-      waitsEndedInRound++;
-    }
-  }
-
-  @Override
   public void began(Stake stake, Entry entry) {
     if (stake.isHold() && stake.asked.holdMillis() > 0) {
       start(stake, entry, stake.asked.holdMillis() + stake.session.ttlMillis());
@@ -150,6 +139,11 @@ final class TimedEnds implements Ledger.Listener {
     if (timer == null) {
       world.violate("timed-end", stake + " has no time limit, and is ended by " + entry.command());
       return;
+    }
+    if (stake.isHold()) {
+      holdsEndedInRound++;
+    } else {
+      waitsEndedInRound++;
     }
     String kind = stake.isKept() ? "kept lock" : stake.isHold() ? "longest hold" : "bounded wait";
     world.coverage().mark("timed end: " + kind);

@@ -251,7 +251,7 @@ final class Operator {
 
   /** A paused peer may hold the request, and executes or forwards it when it resumes. */
   private void expire(long id) {
-    long sinceNanos = world.now() - ANSWER_NANOS_MAX;
+    long sinceNanos = world.now() - LATE_NANOS_MAX;
     if (uncertain.contains(id)
         && cluster.peers().stream().anyMatch(peer -> peer.pausedUntilNanos() > sinceNanos)) {
       world.after(ANSWER_NANOS_MAX, () -> expire(id));
