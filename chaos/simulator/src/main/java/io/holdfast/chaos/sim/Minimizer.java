@@ -61,7 +61,8 @@ public final class Minimizer {
     long endMillis = violation.atNanos() / 1_000_000 + 1;
     Long faultMillis = best.faultMillis();
     if (endMillis >= 100 && (faultMillis == null || endMillis < faultMillis)) {
-      tryOut(best.withFaultMillis(endMillis));
+      // After the drawn faults have ended, this prolongs them, and the run fails later if at all.
+      tryOut(best.withFaultMillis(endMillis), violation.atNanos());
     }
     reduce(
         SimRun.actions(bestOutcome.seed(), best),
@@ -77,10 +78,14 @@ public final class Minimizer {
   }
 
   private boolean tryOut(SimOptions options) {
+    return tryOut(options, Long.MAX_VALUE);
+  }
+
+  private boolean tryOut(SimOptions options, long failsByNanos) {
     runs++;
     SimOutcome outcome = runner.apply(options);
     Violation found = outcome.violation();
-    if (found == null || !found.check().equals(check)) {
+    if (found == null || !found.check().equals(check) || found.atNanos() > failsByNanos) {
       return false;
     }
     best = options;

@@ -42,6 +42,23 @@ class MinimizerTest {
   }
 
   @Test
+  void theFaultsEndAtTheViolationUnlessThatDelaysIt() {
+    assertThat(faultMillisIfItThenFailsAt(5_000)).isEqualTo(5_001);
+    assertThat(faultMillisIfItThenFailsAt(35_000)).isNull();
+  }
+
+  private static @Nullable Long faultMillisIfItThenFailsAt(long millis) {
+    Violation drawn = new Violation("liveness", "no leader", 5_000_000_000L);
+    Violation changed = new Violation("liveness", "no leader", millis * 1_000_000);
+    return Minimizer.minimize(
+            outcome(SimOptions.DRAWN, drawn),
+            1,
+            options -> outcome(options, options.faultMillis() == null ? drawn : changed))
+        .options()
+        .faultMillis();
+  }
+
+  @Test
   void numbersAreWrittenAsRangesAndReadAgain() {
     Set<Integer> numbers = Set.of(1, 2, 3, 7, 9, 10);
     assertThat(ScheduleFilter.text(numbers)).isEqualTo("1-3,7,9-10");
