@@ -43,6 +43,12 @@ final class Liveness {
   /** A peer that gets on gets this many times more. */
   private static final int SETTLE_STEPS_MAX = 12;
 
+  /** The smallest window commits this many entries in about a second. */
+  private static final int BACKLOG_ENTRIES_MIN = 32;
+
+  /** Five minutes, in which the smallest window commits the retries of a minute of faults. */
+  private static final int BACKLOG_STEPS_MAX = 60;
+
   /** Within this time a client notices that its peer is useless, and finds another one. */
   private static final long WATCH_MILLIS_MAX = 20_000;
 
@@ -95,6 +101,7 @@ final class Liveness {
                 restMillisMax,
                 () -> clients.busy().isEmpty(),
                 () -> "clients are still busy: " + clients.busy())
+            && commitsBacklog(core)
             && time.await(
                 "abandoned",
                 restMillisMax,
@@ -215,6 +222,35 @@ final class Liveness {
    */
   private void passWhileCatchingUp(Set<ServicePeer> core, BooleanSupplier done) {
     isMetDuring(() -> growth(() -> leastApplied(core)), SETTLE_STEPS_MAX - 1, done);
+  }
+
+  /**
+   * The ballast repeats its requests faster than a small window commits them. They pile up in the
+   * log and in the queues of the peers, and every release, expiry and probe comes after them.
+   */
+  private boolean commitsBacklog(Set<ServicePeer> core) {
+    if (uncommitted(core) >= BACKLOG_ENTRIES_MIN) {
+      world.coverage().exempt("liveness: the deadlines start after a backlog");
+      isMetDuring(
+          () -> growth(this::committed),
+          BACKLOG_STEPS_MAX,
+          () ->
+              uncommitted(core) < BACKLOG_ENTRIES_MIN
+                  && running(core).allMatch(peer -> peer.service().isDrained()));
+    }
+    return world.violation().isEmpty();
+  }
+
+  private long uncommitted(Set<ServicePeer> core) {
+    return running(core)
+        .filter(peer -> peer.core().role() == Role.LEADER)
+        .mapToLong(peer -> peer.core().lastEntry().index() - committed())
+        .max()
+        .orElse(0);
+  }
+
+  private Stream<ServicePeer> running(Set<ServicePeer> core) {
+    return cluster.members(core).stream().filter(ServicePeer::isUp);
   }
 
   private boolean settles(Set<ServicePeer> core) {

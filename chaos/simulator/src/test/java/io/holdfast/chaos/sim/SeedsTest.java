@@ -90,6 +90,17 @@ class SeedsTest {
         .containsKey("progress: bounded acquire delayed by a full window");
   }
 
+  /** The leader commits one entry per round trip, and is 1,900 entries behind after the faults. */
+  @Test
+  @Tag("slow")
+  void aReleaseWaitsBehindTheBacklogOfASmallWindow() {
+    SimOutcome outcome = SimRun.run(20_124, SimOptions.DRAWN);
+
+    assertClean(outcome);
+    assertThat(outcome.coverage().exemptions())
+        .containsKey("liveness: the deadlines start after a backlog");
+  }
+
   /** One peer refuses hundreds of different requests during a long outage. */
   @Test
   @Tag("slow")
