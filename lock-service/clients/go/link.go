@@ -116,7 +116,8 @@ func (l *link) do(ctx context.Context, call *call) (*message, error) {
 		case err != nil:
 			return nil, err
 		}
-		reply := l.attempt(ctx, call, c, l.config.attemptTimeout()<<min(attempt, doublingsMax))
+		unanswered := attempt - refusals
+		reply := l.attempt(ctx, call, c, l.config.attemptTimeout()<<min(unanswered, doublingsMax))
 		if reply != nil && call.onReply != nil {
 			call.onReply()
 		}

@@ -335,6 +335,19 @@ func TestAnUnansweredAcquireHasAnUnknownOutcome(t *testing.T) {
 	})
 }
 
+func TestAnAnsweredAttemptDoesNotDelayTheResendingOfALostOne(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		s := newScriptWith(t, longTTL, 4*time.Second)
+		acquiring := s.start(background, "a")
+		s.expect("acquire").refuse("outcome-unknown")
+		s.expect("acquire")
+		lost := time.Now()
+		s.expect("acquire").answer(fields{"token": 1})
+		equal(t, time.Since(lost).Round(100*time.Millisecond), time.Second)
+		s.granted(acquiring)
+	})
+}
+
 func TestAWaitingAcquireGoesOnInANewSession(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		s := newScript(t)

@@ -258,6 +258,16 @@ class ProtocolTest(ScriptedTest):
         acquiring = self.start(wait=0)
         self.assertIsInstance(acquiring.exception(TIMEOUT), holdfast.OutcomeUnknownError)
 
+    def test_answered_attempts_do_not_delay_the_resending_of_a_lost_one(self):
+        self.connect(timeout=10)  # Four doublings of its quarter would outlast TIMEOUT.
+        acquiring = self.start()
+        for _ in range(4):
+            request = self.peer.expect("acquire")
+            self.peer.refuse(request, "outcome-unknown", definite=False, retry=True)
+        self.peer.expect("acquire")
+        self.grant(1)
+        self.assertEqual(acquiring.result(TIMEOUT).token, 1)
+
     def test_a_waiting_acquire_goes_on_in_a_new_session(self):
         lease, acquiring = self.lease("b"), self.start()
         self.peer.answer(self.peer.expect("acquire"), result="queued")

@@ -99,7 +99,8 @@ class Link:
                 raise SessionEndedError
             if connection is None or time.monotonic() >= deadline:
                 raise self.timed_out(call.uncertain)
-            timeout = self.settings.timeout / 4 * 2 ** min(attempt, DOUBLINGS_MAX)
+            unanswered = attempt - refusals
+            timeout = self.settings.timeout / 4 * 2 ** min(unanswered, DOUBLINGS_MAX)
             overdue = time.monotonic() + timeout
             attempt += 1
             reply = await self._attempt(call, connection, ended, min(deadline, overdue))

@@ -57,6 +57,20 @@ class RetryTest {
   }
 
   @Test
+  void anAnsweredAttemptDoesNotDelayTheResendingOfALostOne() {
+    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
+    script.line().answer(Request.Acquire.class, Reply.Failed.of(ErrorCode.OUTCOME_UNKNOWN, "lost"));
+    Script.Line line = script.line();
+    script.advanceMillis(1);
+    assertThat(line.all(Request.Acquire.class)).hasSize(2);
+
+    script.advanceMillis(2_500);
+
+    assertThat(line.all(Request.Acquire.class)).hasSize(3);
+    assertThat(acquiring).isNotDone();
+  }
+
+  @Test
   void sessionIsAttachedAndRenewedBeforeAnythingElseOnANewConnection() {
     Lease lease = held("x", 1);
     CompletableFuture<Void> publishing = lease.publishAsync("v");

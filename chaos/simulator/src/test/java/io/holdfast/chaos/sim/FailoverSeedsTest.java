@@ -31,6 +31,12 @@ class FailoverSeedsTest {
     assertClean(SimAttack.FAILOVER.run(2106, SimOptions.DRAWN.withFaultMillis(12_000L)));
   }
 
+  /** A deposed leader forwards a retry while its outbound links are still cut. */
+  @Test
+  void aRetryThatIsLostBetweenPeersIsSentAgainInTime() {
+    assertClean(SimAttack.FAILOVER.run(20272, SimOptions.DRAWN));
+  }
+
   @Test
   void aSeedRepeatsItsRun() {
     SimOptions brief = SimOptions.DRAWN.withFaultMillis(5_000L);

@@ -351,11 +351,12 @@ final class OpenCalls {
   }
 
   /**
-   * The time grows with each attempt, so that an overloaded service does not get the same requests
-   * again and again.
+   * The time grows with each unanswered attempt, so that an overloaded service does not get the
+   * same requests again and again.
    */
   private long patienceNanos(Call call) {
-    return settings.attemptTimeoutNanos() << Math.min(call.attempts - 1, PATIENCE_DOUBLINGS_MAX);
+    int unanswered = Math.max(0, call.attempts - 1 - call.refusals);
+    return settings.attemptTimeoutNanos() << Math.min(unanswered, PATIENCE_DOUBLINGS_MAX);
   }
 
   /** The peer refused the greeting for good. There is no line in use. */
