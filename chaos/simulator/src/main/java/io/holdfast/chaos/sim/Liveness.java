@@ -10,6 +10,7 @@ import io.holdfast.chaos.sim.clients.ServiceProbe;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
+import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.RaftCore;
@@ -229,7 +230,7 @@ final class Liveness {
    * log and in the queues of the peers, and every release, expiry and probe comes after them.
    */
   private boolean commitsBacklog(Set<ServicePeer> core) {
-    if (uncommitted(core) >= BACKLOG_ENTRIES_MIN) {
+    if (plan.faults().contains(Fault.LARGE_STATE) && uncommitted(core) >= BACKLOG_ENTRIES_MIN) {
       world.coverage().exempt("liveness: the deadlines start after a backlog");
       isMetDuring(
           () -> growth(this::committed),

@@ -44,8 +44,9 @@
  *       time. No lease is valid beyond {@code maxHold} or {@code endAfter}.
  *   <li>{@code abandoned}: An abandoned hold or wait ends within 3 s for a steady client (later if
  *       a fault lost its request), and within 30 s of the last call for all. A steady client that
- *       has closed leaves none. If 32 entries or more are uncommitted after the last call, the 30 s
- *       start once the peers have worked off that backlog and their queued requests.
+ *       has closed leaves none. If a large state leaves 32 entries or more uncommitted after the
+ *       last call, the 30 s start once the peers have worked off that backlog and their queued
+ *       requests.
  *   <li>{@code cached-lease}, {@code cached-token}, {@code cached-order}: Local leases of an
  *       exclusive hold do not overlap, and none is valid after the hold's release or expiry. Tokens
  *       never decrease, and repeat only within one cached hold. No reuse follows a revocation or
