@@ -101,7 +101,7 @@ func withTimeout(ctx context.Context, timeout time.Duration) (context.Context, c
 // do sends a request until it has an answer that a retry would not change, which may be a failure.
 func (l *link) do(ctx context.Context, call *call) (*message, error) {
 	defer l.needUntil(ctx).end()
-	for attempt, refusals := 0, 0; ; attempt++ {
+	for timeouts, refusals := 0, 0; ; {
 		c, err := l.connect(ctx, call.ended)
 		if c != nil && call.enter != nil {
 			call.enter(c)
@@ -116,8 +116,10 @@ func (l *link) do(ctx context.Context, call *call) (*message, error) {
 		case err != nil:
 			return nil, err
 		}
-		unanswered := attempt - refusals
-		reply := l.attempt(ctx, call, c, l.config.attemptTimeout()<<min(unanswered, doublingsMax))
+		reply := l.attempt(ctx, call, c, l.config.attemptTimeout()<<min(timeouts, doublingsMax))
+		if reply == nil && !isClosed(c.closed) {
+			timeouts++
+		}
 		if reply != nil && call.onReply != nil {
 			call.onReply()
 		}

@@ -83,7 +83,7 @@ class Link:
         self, call: Call, deadline: float, scope: Scope | None
     ) -> tuple[Message, Connection]:
         ended = scope.ended if scope else self.never
-        attempt = refusals = 0
+        timeouts = refusals = 0
         while True:
             try:
                 connection = await self.connect(deadline, ended)
@@ -99,12 +99,11 @@ class Link:
                 raise SessionEndedError
             if connection is None or time.monotonic() >= deadline:
                 raise self.timed_out(call.uncertain)
-            unanswered = attempt - refusals
-            timeout = self.settings.timeout / 4 * 2 ** min(unanswered, DOUBLINGS_MAX)
+            timeout = self.settings.timeout / 4 * 2 ** min(timeouts, DOUBLINGS_MAX)
             overdue = time.monotonic() + timeout
-            attempt += 1
             reply = await self._attempt(call, connection, ended, min(deadline, overdue))
             if reply is None:
+                timeouts += not connection.closed.done()
                 continue
             if reply.get("error") == "unauthorized" and self.settings.credentials.has_files():
                 connection.close(reply["message"])  # Only the refusal of the next `hello` counts.

@@ -71,6 +71,21 @@ class RetryTest {
   }
 
   @Test
+  void aWaitThatIsLostOnANewConnectionIsSentAgainAsSoonAsAFirstAttempt() {
+    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
+    script.line().answer(Request.Acquire.class, new Reply.Queued("x", 2, Script.SESSION));
+    script.line().breakOff();
+    script.advanceMillis(50);
+    Script.Line line = script.line();
+    assertThat(line.all(Request.Acquire.class)).hasSize(1);
+
+    script.advanceMillis(2_500);
+
+    assertThat(line.all(Request.Acquire.class)).hasSize(2);
+    assertThat(acquiring).isNotDone();
+  }
+
+  @Test
   void sessionIsAttachedAndRenewedBeforeAnythingElseOnANewConnection() {
     Lease lease = held("x", 1);
     CompletableFuture<Void> publishing = lease.publishAsync("v");

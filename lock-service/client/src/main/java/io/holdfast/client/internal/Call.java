@@ -34,6 +34,9 @@ final class Call {
   long firstSentNanos;
   int attempts;
 
+  /** Attempts that timed out since the call was last reported as queued. */
+  int timeouts;
+
   /** How often a peer has asked for a retry. */
   int refusals;
 
@@ -139,6 +142,7 @@ final class Call {
   /** The request stands in a queue; the final answer is to come. */
   void queued(Reply.Queued reply) {
     waiting = true;
+    timeouts = 0;
     maybeEffective = true;
     completion.succeeded(reply);
   }

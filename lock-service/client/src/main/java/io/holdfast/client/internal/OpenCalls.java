@@ -343,6 +343,7 @@ final class OpenCalls {
       if (call.wireId != 0) {
         call.wireId = 0;
         call.maybeEffective = true;
+        call.timeouts++;
         unsent.add(call);
       }
     }
@@ -351,12 +352,11 @@ final class OpenCalls {
   }
 
   /**
-   * The time grows with each unanswered attempt, so that an overloaded service does not get the
+   * The time grows with each attempt that timed out, so that an overloaded service does not get the
    * same requests again and again.
    */
   private long patienceNanos(Call call) {
-    int unanswered = Math.max(0, call.attempts - 1 - call.refusals);
-    return settings.attemptTimeoutNanos() << Math.min(unanswered, PATIENCE_DOUBLINGS_MAX);
+    return settings.attemptTimeoutNanos() << Math.min(call.timeouts, PATIENCE_DOUBLINGS_MAX);
   }
 
   /** The peer refused the greeting for good. There is no line in use. */
