@@ -37,6 +37,13 @@ class FailoverSeedsTest {
     assertClean(SimAttack.FAILOVER.run(20272, SimOptions.DRAWN));
   }
 
+  /** The leader's downlink trickles, and its followers' stalls do not overlap. */
+  @ParameterizedTest
+  @CsvSource({"40022", "40356"})
+  void aLeaderIsReplacedAlthoughItConfirmsAnEntryNowAndThen(long seed) {
+    assertClean(SimAttack.FAILOVER.run(seed, SimOptions.DRAWN));
+  }
+
   @Test
   void aSeedRepeatsItsRun() {
     SimOptions brief = SimOptions.DRAWN.withFaultMillis(5_000L);

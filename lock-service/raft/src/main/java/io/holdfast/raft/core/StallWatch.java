@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  * </ul>
  *
  * <p>A follower in a stalled term keeps its leader, but seeks and grants pre-votes. So the leader
- * is replaced only by a majority that it does not serve.
+ * is replaced only by a majority that it does not serve, or did not serve a moment ago.
  *
  * <p>If all links are slow, every successor stalls too, and each election discards the entries in
  * transit. So once as many terms in a row have stalled as there are voters, a stall must last
@@ -48,6 +48,8 @@ final class StallWatch {
   private int stalledTerms;
   private long stalledTerm;
   private long stalledNanos;
+  private long overdueTerm = -1;
+  private long overdueNanos;
   private boolean challenging;
   private long challengeNanos;
 
@@ -96,6 +98,10 @@ final class StallWatch {
       stalledTerms = 0;
       stalledTerm = 0;
     }
+    if (isStalled()) {
+      overdueTerm = term;
+      overdueNanos = state.now();
+    }
   }
 
   private boolean isTiming() {
@@ -117,6 +123,16 @@ final class StallWatch {
   /** Whether the known leader may be replaced. */
   boolean isStalled() {
     return waitedNanos() >= limitNanos();
+  }
+
+  /**
+   * Whether another follower may replace the leader. A leader that trickles confirms an entry now
+   * and then, so the stalls of its followers need not overlap.
+   */
+  boolean wasStalledLately() {
+    return isStalled()
+        || (overdueTerm == state.currentTerm()
+            && state.now() - overdueNanos < state.timing.silenceNanos());
   }
 
   private long limitNanos() {

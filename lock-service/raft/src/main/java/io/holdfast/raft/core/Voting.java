@@ -28,10 +28,13 @@ final class Voting {
     if (roles.role == Role.LEADER) {
       return true;
     }
+    return hearsOtherLeader(candidate) && !state.stall.wasStalledLately();
+  }
+
+  private boolean hearsOtherLeader(PeerId candidate) {
     return state.leader() != null
         && !candidate.equals(state.leader())
-        && state.clock.hearsLeader(state.now())
-        && !state.stall.isStalled();
+        && state.clock.hearsLeader(state.now());
   }
 
   /**
@@ -53,7 +56,7 @@ final class Voting {
     } else if (isNext && !granted) {
       if (own != null) {
         own.askAgain(from);
-      } else if (state.leader() != null && !state.stall.isStalled()) {
+      } else if (state.leader() != null && !state.stall.isStalled() && !hearsOtherLeader(from)) {
         state.clock.campaignSoon(state.now());
       }
     }
