@@ -40,7 +40,7 @@ class CalmTest {
   @Test
   void aClientHasTheTimeToTryEveryAddressAtItsLongestBackoff() {
     scenario.start();
-    host.client().lock("held").acquireAsync();
+    CompletableFuture<Lease> unused = host.client().lock("held").acquireAsync();
     scenario.pass(1_000);
     host.access().withdraw(peer -> true);
     cluster.clientNetwork().reset(host.number());

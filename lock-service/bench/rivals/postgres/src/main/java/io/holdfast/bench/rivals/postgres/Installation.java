@@ -9,6 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** PostgreSQL's programs. They refuse to run as root, so root runs them as the user nobody. */
 final class Installation {
@@ -26,7 +27,7 @@ final class Installation {
             .orElseThrow(() -> new IOException("PostgreSQL is not installed"))
             .toRealPath();
     this.isRoot = Files.getAttribute(directory, "unix:uid").equals(0);
-    allowPassage(directory.getParent());
+    allowPassage(Objects.requireNonNull(directory.getParent()));
     allowPassage(directory);
   }
 
