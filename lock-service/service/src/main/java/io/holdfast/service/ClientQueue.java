@@ -29,8 +29,14 @@ final class ClientQueue {
   private final Queue<Waiting> furtherOpenings = new ArrayDeque<>(0);
 
   private int openingsAhead;
+  private int withoutChannel;
 
   void add(Waiting request) {
+    withoutChannel += request.channel() == null ? 1 : 0;
+    place(request);
+  }
+
+  private void place(Waiting request) {
     if (!request.opensSession()) {
       ordered.add(request);
     } else if (openingsAhead < OPENINGS_AHEAD_MAX) {
@@ -43,10 +49,11 @@ final class ClientQueue {
 
   Waiting remove() {
     Waiting next = ordered.remove();
+    withoutChannel -= next.channel() == null ? 1 : 0;
     if (next.opensSession()) {
       openingsAhead--;
       if (!furtherOpenings.isEmpty()) {
-        add(furtherOpenings.remove());
+        place(furtherOpenings.remove());
       }
     }
     return next;
@@ -59,6 +66,7 @@ final class ClientQueue {
     ordered.clear();
     furtherOpenings.clear();
     openingsAhead = 0;
+    withoutChannel = 0;
     for (Waiting request : all) {
       Waiting replacement = replace.apply(request);
       if (replacement != null) {
@@ -69,6 +77,11 @@ final class ClientQueue {
 
   int size() {
     return ordered.size() + furtherOpenings.size();
+  }
+
+  /** The requests of other peers, and those whose connection has closed. */
+  int withoutChannel() {
+    return withoutChannel;
   }
 
   boolean isEmpty() {

@@ -44,6 +44,12 @@ final class ClientTurns {
   /** Requests under way of one client while others are present. */
   static final int BESIDE_OTHERS_MAX = 64;
 
+  /**
+   * Waiting requests of one client without an open connection to this peer. The gateway limits the
+   * others, but a client that gives up and asks again would add to these without end.
+   */
+  static final int WITHOUT_CHANNEL_MAX = 32_768;
+
   /** A lot may take long because no majority is there; its client is not to blame for that. */
   private static final long REST_NANOS_MAX = 200_000_000L;
 
@@ -91,14 +97,17 @@ final class ClientTurns {
    * Serves a request now, or when it is the client's turn.
    *
    * @param channel null for a request of another peer
+   * @return false if the request is not taken, because the client has left too many behind
    */
-  void take(String client, @Nullable ClientChannel channel, Op op, Runnable serve) {
+  boolean take(String client, @Nullable ClientChannel channel, Op op, Runnable serve) {
     if (!client.isEmpty()) {
       present.put(client, true);
     }
     ClientQueue queue = waiting.get(client);
     if (queue == null && hasRoom(client)) {
       serve.run();
+    } else if (queue != null && queue.withoutChannel() >= WITHOUT_CHANNEL_MAX) {
+      return false;
     } else {
       waiting
           .computeIfAbsent(client, key -> new ClientQueue())
@@ -108,6 +117,7 @@ final class ClientTurns {
         waitingOf.merge(channel, 1, Integer::sum);
       }
     }
+    return true;
   }
 
   /**

@@ -219,19 +219,19 @@ public final class PeerService implements EventLoop {
       accept(channel, principal, id, request);
       return;
     }
-    turns.take(
-        principal.isEmpty() ? channel.address() : principal,
-        channel,
-        request.op(),
-        () -> accept(channel, principal, id, request));
+    String client = principal.isEmpty() ? channel.address() : principal;
+    if (!turns.take(client, channel, request.op(), () -> accept(channel, principal, id, request))) {
+      Call call = received(channel, principal, id, request);
+      calls.finish(call, Refusals.notTaken(ErrorCode.OVERLOADED), context.appliedIndex());
+    }
   }
 
   private void takeInTurn(Call forwarded) {
     if (forwarded.request().op() == Op.KEEP_ALIVE || forwarded.client().isEmpty()) {
       takeForwarded(forwarded); // A peer of an older version does not tell for whom it asks.
-    } else {
-      turns.take(
-          forwarded.client(), null, forwarded.request().op(), () -> takeForwarded(forwarded));
+    } else if (!turns.take(
+        forwarded.client(), null, forwarded.request().op(), () -> takeForwarded(forwarded))) {
+      calls.refuseForwarded(forwarded, ErrorCode.OVERLOADED);
     }
   }
 
@@ -398,17 +398,21 @@ public final class PeerService implements EventLoop {
     }
   }
 
-  private void accept(ClientChannel channel, String principal, long id, Request request) {
+  private Call received(ClientChannel channel, String principal, long id, Request request) {
     context.metrics().add(PeerCounter.REQUESTS);
     long holdUntil = context.nowNanos() + context.settings().times().holdNanos();
     Request identified = Commands.identified(request, context.random());
-    Call call = new Call(new Call.Origin.Client(channel, id), identified, principal, holdUntil);
+    return new Call(new Call.Origin.Client(channel, id), identified, principal, holdUntil);
+  }
+
+  private void accept(ClientChannel channel, String principal, long id, Request request) {
+    Call call = received(channel, principal, id, request);
     Reply answer = admission.shortageFor(request);
     if (answer == null) {
       answer = answerHere(channel, call.client(), request);
     }
     if (answer == null) {
-      answer = admission.refusal(channel, call.client(), identified);
+      answer = admission.refusal(channel, call.client(), call.request());
     }
     if (answer == null) {
       calls.track(call);

@@ -2,6 +2,7 @@ package io.holdfast.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
@@ -183,6 +184,45 @@ class ClientTurnsTest {
     assertThat(served).containsExactly(0, ClientTurns.UNDER_WAY_MAX);
     assertThat(released[0]).isEqualTo(ClientTurns.UNDER_WAY_MAX);
     assertThat(turns.isBehind()).isTrue();
+  }
+
+  @Test
+  void whatAClientLeavesBehindIsBoundedAndGetsNobodyElseRefused() {
+    ServicePeer leader = cluster.settledLeader();
+    ServiceCluster.Client gone = cluster.client(leader);
+    ServiceCluster.Client again = cluster.client(leader);
+    long alices = open(gone, "alice");
+    List<RequestMessage> requests = new ArrayList<>();
+    for (int i = 1; i <= ClientTurns.WITHOUT_CHANNEL_MAX + FLOOD; i++) {
+      requests.add(new RequestMessage(1_000 + i, ServiceCluster.release(alices, i, "a", 1)));
+    }
+    assertThat(leader.service().submit(gone, "alice", requests)).isTrue();
+    gone.close();
+    long someServed = leader.core().lastEntry().index() + 2 * ClientTurns.UNDER_WAY_MAX;
+    assertThat(cluster.world.runUntil(() -> leader.core().lastEntry().index() > someServed, 1_000))
+        .isTrue();
+
+    Request opening = new Request.OpenSession("again", 60_000, "host");
+    assertThat(again.await(again.sendAs("alice", opening)))
+        .isEqualTo(Refusals.notTaken(ErrorCode.OVERLOADED));
+    assertThat(again.await(again.sendAs("bob", opening))).isInstanceOf(Reply.SessionOpened.class);
+  }
+
+  @Test
+  void forwardedRequestsAreBoundedAndTakenAgainWhenSomeAreServed() {
+    ClientTurns turns = new ClientTurns();
+    ClientChannel open = cluster.client(cluster.settledLeader());
+    turns.began("alice", ClientTurns.UNDER_WAY_MAX);
+    for (int i = 0; i < ClientTurns.WITHOUT_CHANNEL_MAX; i++) {
+      assertThat(turns.take("alice", null, Op.OPEN_SESSION, () -> {})).isTrue();
+      assertThat(turns.take("alice", open, Op.ACQUIRE, () -> {}))
+          .isEqualTo(i < ClientTurns.WITHOUT_CHANNEL_MAX - 1);
+    }
+    assertThat(turns.take("alice", null, Op.ACQUIRE, () -> {})).isFalse();
+
+    turns.ended("alice", ClientTurns.UNDER_WAY_MAX);
+    turns.endTurn(false, 0);
+    assertThat(turns.take("alice", null, Op.ACQUIRE, () -> {})).isTrue();
   }
 
   /** Alice asks so often, and each request that is served is under way until it is answered. */
