@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.io.Closer;
 import com.google.common.net.HostAndPort;
+import io.holdfast.api.Limits;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -16,7 +18,10 @@ import io.holdfast.client.OutcomeUnknownException;
 import io.holdfast.client.UnavailableException;
 import io.holdfast.client.WatchListener;
 import io.holdfast.fixtures.Waits;
+import java.io.InputStream;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +62,19 @@ class ClientAtLimitsTest {
             .start();
     peer.awaitReady(TIMEOUT);
     return peer;
+  }
+
+  /** A session that is opened before a new cluster has enabled its level counts for no address. */
+  private static void awaitFeatureLevel(EmbeddedPeer peer) throws Exception {
+    URL cluster = URI.create("http://" + peer.clientAddress() + "/v1/cluster").toURL();
+    Waits.await("the feature level")
+        .until(
+            () -> {
+              try (InputStream body = cluster.openStream()) {
+                return new ObjectMapper().readTree(body).path("enabledLevel").asInt()
+                    == Limits.FEATURE_LEVEL;
+              }
+            });
   }
 
   private static CompletableFuture<?>[] calls(int count, IntFunction<CompletableFuture<?>> call) {
@@ -139,6 +157,8 @@ class ClientAtLimitsTest {
   void tooManyHoldsNameTheirLimit(String limit, int value, int share, int holds, String name)
       throws Exception {
     try (EmbeddedPeer peer = start(limit, value, share)) {
+      awaitFeatureLevel(peer);
+
       assertExceeds(
           CompletableFuture.allOf(
               calls(holds, it -> peer.client().lock("a".repeat(200) + it).acquireAsync())),
