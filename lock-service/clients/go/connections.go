@@ -43,7 +43,8 @@ type connections struct {
 	// The last refusal for overload. It outlasts service, because keep-alives are served first.
 	overload      string
 	overloadUntil moment
-	starvedUntil  moment
+	// Until when this process counts as starved of the CPU; see noteStarvation.
+	starvedUntil moment
 	// Until a configured address has failed too, a learned one that refuses may be a stranger's.
 	configuredFailed bool
 	distrusted       map[string]int // how often a certificate was refused at each address since the last welcome

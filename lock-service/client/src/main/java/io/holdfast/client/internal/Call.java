@@ -32,7 +32,7 @@ final class Call {
 
   long attemptSentNanos;
   long firstSentNanos;
-  int attempts;
+  boolean wasSent;
 
   /** Attempts that timed out since the call was last reported as queued. */
   int timeouts;

@@ -303,7 +303,8 @@ final class OpenCalls {
     call.wireId = ++lastId;
     call.attemptSentNanos = now;
     call.attemptSent = Moment.now(runtime);
-    if (call.attempts++ == 0) {
+    if (!call.wasSent) {
+      call.wasSent = true;
       call.firstSentNanos = now;
     }
     underWay.put(call.wireId, call);

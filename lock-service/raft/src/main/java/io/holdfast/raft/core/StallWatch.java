@@ -45,10 +45,16 @@ final class StallWatch {
   private long timedIndex;
 
   private long timedNanos;
+
+  /** The row of terms in which the usual limit was reached, its last term, and when. */
   private int stalledTerms;
+
   private long stalledTerm;
   private long stalledNanos;
+
+  /** When the limit in force, which may be a longer one, was last reached. */
   private long overdueTerm = -1;
+
   private long overdueNanos;
   private boolean challenging;
   private long challengeNanos;
