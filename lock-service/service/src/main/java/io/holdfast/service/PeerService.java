@@ -402,7 +402,9 @@ public final class PeerService implements EventLoop {
     context.metrics().add(PeerCounter.REQUESTS);
     long holdUntil = context.nowNanos() + context.settings().times().holdNanos();
     Request identified = Commands.identified(request, context.random());
-    return new Call(new Call.Origin.Client(channel, id), identified, principal, holdUntil);
+    Call call = new Call(new Call.Origin.Client(channel, id), identified, principal, holdUntil);
+    call.begin(context.nowNanos()); // One that is answered at once is never tracked.
+    return call;
   }
 
   private void accept(ClientChannel channel, String principal, long id, Request request) {

@@ -15,6 +15,7 @@ import io.holdfast.api.RequestMessage;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.driver.NodeLimits;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,20 @@ import org.junit.jupiter.api.Test;
 /** Full mailboxes, full tables, and frames that an honest peer would not send. */
 class PeerServiceEdgesTest {
   private static final int TASKS_MAX = 8;
+
+  @Test
+  void aRequestThatIsAnsweredAtOnceCountsWithNoTime() {
+    ServiceCluster cluster = new ServiceCluster(30);
+    ServicePeer leader = cluster.settledLeader();
+    TimeHistogram times = leader.service().metrics().times(PeerTimer.REQUEST);
+    long before = Arrays.stream(times.counts()).sum();
+    double secondsBefore = times.sumSeconds();
+
+    cluster.client(leader).call(new Request.Hello(1, "test", null));
+
+    assertThat(Arrays.stream(times.counts()).sum()).isGreaterThan(before);
+    assertThat(times.sumSeconds()).isEqualTo(secondsBefore);
+  }
 
   @Test
   void aForwardedRequestThatNeedsNoLeaderIsRefusedAndTheLeaderGoesOn() {
