@@ -6,7 +6,8 @@ docs_dir: ..
 site_dir: ../../target/site
 use_directory_urls: false
 exclude_docs: |
-  /site/
+  /site/*
+  !/site/manual.*
   /src/
   /pom.xml
   target/
@@ -16,6 +17,7 @@ exclude_docs: |
   /spec/*
   !/spec/README.md
 hooks: [pages.py]
+extra_css: [site/manual.css]
 validation:
   omitted_files: warn
   absolute_links: warn
