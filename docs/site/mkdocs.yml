@@ -18,6 +18,7 @@ exclude_docs: |
   !/spec/README.md
 hooks: [pages.py]
 extra_css: [site/manual.css]
+extra_javascript: [site/manual.js]
 validation:
   omitted_files: warn
   absolute_links: warn
