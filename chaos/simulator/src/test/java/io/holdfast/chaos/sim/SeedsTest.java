@@ -101,6 +101,13 @@ class SeedsTest {
         .containsKey("liveness: the deadlines start after a backlog");
   }
 
+  /** An acquire fails on refused credentials while it is queued, and its thread asks again. */
+  @Test
+  @Tag("slow")
+  void aWaitThatHasFailedWithAnUnknownOutcomeCausesNoDeadlock() {
+    assertClean(SimRun.run(60_425, SimOptions.DRAWN));
+  }
+
   /** One peer refuses hundreds of different requests during a long outage. */
   @Test
   @Tag("slow")

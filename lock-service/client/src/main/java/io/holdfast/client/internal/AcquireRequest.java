@@ -209,6 +209,7 @@ final class AcquireRequest implements Completion<Reply> {
   @Override
   public void failed(CallFailure failure) {
     if (session.sequence().isOpen(sequence)) {
+      session.sequence().leftBehind(sequence, waiter);
       fail(failure); // The search for the outcome goes on, and a grant is given back.
     } else if (failure.detail().error() == ErrorCode.REQUEST_TOO_OLD) {
       lookForGrants();
