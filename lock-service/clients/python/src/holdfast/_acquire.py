@@ -3,12 +3,12 @@
 import math
 import time
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ._connection import CREDENTIAL_ERRORS, Message
 from ._cycles import Cycles
 from ._errors import AcquireTimeoutError, HoldfastError, deadlock
-from ._holds import Grant, Hold, Keep, Pending, grants_in
+from ._holds import Grant, Hold, Keep, Pending, RunOutcome, grants_in
 from ._link import Call, Moment, Scope, SessionEndedError, failure
 from ._loop import first
 from ._periods import instant_in, warn_of_mismatch
@@ -80,6 +80,8 @@ class Acquisition:
         self, session: Session, terms: Terms, wait_end: float | None, cycles: Cycles
     ) -> None:
         """`wait_end` is a reading of the monotonic clock, or None to try once."""
+        if terms.waiter in session.holds.leftovers:
+            terms = replace(terms, waiter=None)
         self._session = session
         self._terms = terms
         self._locks = terms.locks
@@ -134,7 +136,8 @@ class Acquisition:
                     if grant not in session.holds.leases:
                         self._give_back(grant)
             if self._call.uncertain and not session.ended.done():
-                session.link.loop.spawn(self._withdraw())
+                withdrawal = session.link.loop.spawn(self._withdraw())
+                session.holds.leftovers.add(self._terms.waiter, withdrawal)
             else:
                 session.close_number(self._number)
 
@@ -146,7 +149,7 @@ class Acquisition:
         seconds = self._terms.max_hold - max(0, max(before).age() - session.ttl / 2)
         held = reply.get("held", not reply.get("repeated"))
         if held and seconds > 0 and self._pending.lost.isdisjoint(grants):
-            holds = [session.holds.add(grant, seconds) for grant in grants]
+            holds = [session.holds.add(grant, seconds, self._terms.waiter) for grant in grants]
             if self._terms.has_period:
                 holds[0].period, holds[0].attempt = instant_in(reply, "period"), reply["attempt"]
                 holds[0].received = Outcome()
@@ -172,7 +175,8 @@ class Acquisition:
         return not hold.outcome
 
     def _give_back(self, grant: Grant) -> None:
-        self._session.holds.give_back(grant, None, "given-back" if self._terms.has_period else None)
+        outcome: RunOutcome | None = "given-back" if self._terms.has_period else None
+        self._session.holds.give_back(grant, None, outcome, self._terms.waiter)
 
     async def _ask(self, deadline: float) -> Message | None:
         reply = await self._wait(deadline)

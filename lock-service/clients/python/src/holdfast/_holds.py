@@ -18,6 +18,7 @@ from typing import Literal, NamedTuple, Protocol
 
 from ._connection import Connection, Message
 from ._errors import HoldfastError, LeaseLostError, LossReason, OutcomeUnknownError, UnrecordedError
+from ._leftovers import Leftovers
 from ._link import Call, Link, Moment, SessionEndedError, failure
 from ._loop import first
 from ._threads import Outcome, log
@@ -79,6 +80,7 @@ class Hold:
     session: HoldingSession
     grant: Grant
     seconds_max: float
+    waiter: str | None = None
     began: Moment = field(default_factory=Moment.now)
     keep: Keep = field(default_factory=Keep)
     released: bool = False
@@ -175,10 +177,11 @@ class Holds:
         self._session = session
         self.leases: dict[Grant, Hold] = {}
         self.pending: dict[int, Pending] = {}
+        self.leftovers = Leftovers()
         self._releasing: dict[Grant, Hold] = {}
 
-    def add(self, grant: Grant, seconds_max: float) -> Hold:
-        hold = self.leases[grant] = Hold(self._session, grant, seconds_max)
+    def add(self, grant: Grant, seconds_max: float, waiter: str | None) -> Hold:
+        hold = self.leases[grant] = Hold(self._session, grant, seconds_max, waiter)
         if seconds_max < math.inf:
             self._watch_clock(grant)
         return hold
@@ -254,14 +257,23 @@ class Holds:
                 await self._session.pause()
 
     def give_back(
-        self, grant: Grant, reason: LossReason | None = None, outcome: RunOutcome | None = None
+        self,
+        grant: Grant,
+        reason: LossReason | None = None,
+        outcome: RunOutcome | None = None,
+        waiter: str | None = None,
     ) -> None:
-        """Ends the lease, and releases in the background. `outcome` is for a grant without one."""
-        hold = self.leases.pop(grant, None) or Hold(self._session, grant, math.inf, outcome=outcome)
+        """Ends the lease, and releases in the background.
+
+        `outcome` and `waiter` are for a grant without a lease.
+        """
+        hold = self.leases.pop(grant, None)
+        hold = hold or Hold(self._session, grant, math.inf, waiter, outcome=outcome)
         hold.end(reason)
         if grant not in self._releasing and not self._session.ended.done():
             self._releasing[grant] = hold
             hold.release = self._session.link.loop.spawn(self._release(hold))
+            self.leftovers.add(hold.waiter, hold.release)
 
     async def succeed(self, hold: Hold) -> None:
         """Waits until the success is recorded, or the hold or its session is lost."""

@@ -189,7 +189,7 @@ class Acquirable(Generic[H]):
         except BaseException as error:
             claim.leave()
             if isinstance(error, RefusedError):  # Any other request may still wait, or be granted.
-                claim.holds = []
+                claim.holds = []  # The session's leftovers cover an earlier attempt.
             raise
 
     def _acquiring(self, waiter: str | None = None) -> Job[list[Hold]]:
