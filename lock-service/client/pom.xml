@@ -49,6 +49,18 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <!-- Lincheck reads the fields of the lambdas that the JDK makes, as in Consumer.andThen. -->
+              <argLine>-Xmx1g ${test.compiler} --add-opens=java.base/java.util.function=ALL-UNNAMED</argLine>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>
