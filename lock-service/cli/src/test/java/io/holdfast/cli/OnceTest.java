@@ -81,9 +81,9 @@ class OnceTest {
     return new RunningCommand(line(options, "--", "bash", "-c", script, folder.toString()));
   }
 
-  /** In a process of its own, whose whole output cron would mail. */
+  /** In a process of its own, whose whole output cron would mail. It does not inherit nohup. */
   private Process host(boolean atTerminal, String options, String script) throws Exception {
-    List<String> words = new ArrayList<>();
+    List<String> words = new ArrayList<>(List.of("env", "--default-signal=HUP"));
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     words.addAll(
         List.of(
@@ -255,7 +255,6 @@ class OnceTest {
     "su nobody -s /bin/bash,      setsid -f sleep 600,                    0,  false",
     "su nobody -s /bin/bash,      sleep 600 &>/dev/null &,                0,  true",
     "su nobody -s /bin/bash,      (sleep 600 | cat) &>/dev/null &,        0,  true",
-    "su nobody -s /bin/bash,      nohup sleep 600 &,                      0,  true",
     "setsid -w bash,              sleep 600 &,                            0,  true"
   })
   void workUnderSuFailsAndWhatMayBeADaemonDoesNot(
@@ -266,6 +265,15 @@ class OnceTest {
     assertThat(line).hasLineCount(1).contains("sleep (pid");
     assertThat(line.contains("warning")).as(line).isEqualTo(warns);
     assertThat(lastOutcome()).isEqualTo(exitCode == 0 ? "succeeded" : "failed");
+  }
+
+  @Test
+  void aProcessUnderSuAndNohupMayBeADaemon() throws Exception {
+    assumeRoot();
+    String script = "su nobody -s /bin/bash -c 'nohup sleep 600 &'";
+    assertThat(host(false, ONCE + " --children-wait=500ms", script).waitFor()).isZero();
+    assertThat(mail()).hasLineCount(1).contains("warning", "sleep (pid");
+    assertThat(lastOutcome()).isEqualTo("succeeded");
   }
 
   @Test
