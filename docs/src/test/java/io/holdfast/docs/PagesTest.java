@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -82,17 +84,26 @@ class PagesTest {
             .lines()
             .filter(it -> it.startsWith("| "))
             .toList();
-    Map.of("Holdfast", "holdfast", "ZooKeeper", "zookeeper", "etcd", "etcd")
+    Map.of(
+            "Holdfast 0", "holdfast",
+            "Holdfast with TLS", "holdfast-secured",
+            "ZooKeeper", "zookeeper",
+            "etcd", "etcd",
+            "PostgreSQL 15, a table", "postgres-leases",
+            "PostgreSQL 15, advisory", "postgres-advisory")
         .forEach(
             (name, key) -> {
               String figures =
                   String.format(
                       Locale.ROOT,
-                      " | %,d | %.2f s |",
-                      rate(measured, key),
+                      " | %,d | %s |",
+                      rounded(rate(measured, key), 2).longValue(),
                       failOver(measured, key));
               assertThat(table)
-                  .anyMatch(row -> row.startsWith("| " + name) && row.endsWith(figures));
+                  .filteredOn(row -> row.startsWith("| " + name))
+                  .singleElement()
+                  .asString()
+                  .endsWith(figures);
             });
   }
 
@@ -106,11 +117,18 @@ class PagesTest {
                 .mapToInt(round -> round.path("perSecond").asInt())));
   }
 
-  private static double failOver(JsonNode measured, String system) {
-    return median(
-            StreamSupport.stream(measured.path("failOverMillis").path(system).spliterator(), false)
-                .mapToInt(JsonNode::asInt))
-        / 1000;
+  private static String failOver(JsonNode measured, String system) {
+    JsonNode millis = measured.path("failOverMillis").path(system);
+    if (millis.isEmpty()) {
+      return "None built in";
+    }
+    double seconds =
+        median(StreamSupport.stream(millis.spliterator(), false).mapToInt(JsonNode::asInt)) / 1000;
+    return rounded(seconds, seconds < 1 ? 1 : 2).toPlainString() + " s";
+  }
+
+  private static BigDecimal rounded(double value, int digits) {
+    return BigDecimal.valueOf(value).round(new MathContext(digits));
   }
 
   private static double median(IntStream values) {
