@@ -93,6 +93,9 @@ final class KeepAliveLoad {
       retried++;
     }
     fleet.turn(1);
+    if (fleet.lost() > 0) {
+      throw new IOException("the peer closed " + fleet.lost() + " connections; see its log");
+    }
   }
 
   private void keepAlive(int at, long dueAt) {

@@ -56,6 +56,9 @@ final class Line {
     }
     Line line = new Line(fleet, channel);
     line.ask(new Request.Hello(Limits.PROTOCOL_VERSION, "scale", null), reply -> {});
+    // A peer admits few connections that have not said hello, and soon closes them.
+    channel.write(ByteBuffer.wrap(line.out.toByteArray()));
+    line.out.clear();
     channel.configureBlocking(false);
     return line;
   }

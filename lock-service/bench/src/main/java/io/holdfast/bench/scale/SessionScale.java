@@ -38,13 +38,13 @@ final class SessionScale {
           Cluster.millisSince(begin),
           load.retried(),
           cluster.longestTurnsMillis(log));
-      keepAlive(cluster, load, fleet);
+      keepAlive(cluster, load);
       memory(cluster, leader, emptyHeap);
       changeLeader(cluster, load, leader);
     }
   }
 
-  private void keepAlive(Cluster cluster, KeepAliveLoad load, Fleet fleet) throws Exception {
+  private void keepAlive(Cluster cluster, KeepAliveLoad load) throws Exception {
     load.spread();
     turnFor(load, 10);
     load.take();
@@ -72,11 +72,10 @@ final class SessionScale {
         "CPU: %.3f cores in total, by peer%s; %.1f us per keep-alive",
         sum, cores, sum * seconds * 1e6 / micros.getTotalCount());
     Report.say(
-        "log: %d entries, %.0f fsyncs; refused %d; lost" + " connections %d; longest turns %s ms",
+        "log: %d entries, %.0f fsyncs; refused %d; longest turns %s ms",
         cluster.logIndex(leader) - index,
         cluster.metric(leader, "holdfast_storage_commits_total").orElse(0) - storageCommits,
         load.refused(),
-        fleet.lost(),
         cluster.longestTurnsMillis(log));
   }
 
