@@ -150,6 +150,19 @@ final class Answers {
     return Objects.equals(draft.output(id), draft.input(id));
   }
 
+  /**
+   * Whether the numbers are echoes: requests and responses are separate events, and each number
+   * repeats its request's value, as in Jepsen. That may be chance for 0 and 1 alone, if another
+   * update returns them without having been given them.
+   */
+  boolean areEchoes() {
+    return !recording.records
+        && some(id -> number(id) != NONE)
+        && every(id -> number(id) == NONE || isEcho(id))
+        && (some(id -> number(id) != NONE && !isBit(id))
+            || !anywhere(id -> isUpdate(id) && isAlike(id) && isBit(id) && !isEcho(id)));
+  }
+
   /** The integer that a successful operation returned; {@code NONE} for anything else. */
   long number(int id) {
     return draft.outcome(id) == Outcome.OK ? Values.integer(draft.output(id)) : NONE;
@@ -177,7 +190,7 @@ final class Answers {
   }
 
   boolean isWord(int id) {
-    return isFlag(id) && !isBit(id);
+    return Values.isWord(draft.output(id));
   }
 
   boolean answersNo(int id) {

@@ -84,12 +84,17 @@ final class Results {
       notes.addOverridable(Kind.CHECKED_RESULTS, 0, name + " returns " + phrase);
     }
     noteMissing(all, returns, meaning, given);
+    boolean echoes = shapes != null && shapes.repeatsRequests();
     return () -> {
       for (int id : all) {
         if (returns.observes()) {
           readObservation(id, returns, stated);
         } else {
-          apply(id, returns, meaning, given);
+          apply(
+              id,
+              returns,
+              echoes && !Values.isWord(draft.output(id)) ? Meaning.ECHO : meaning,
+              given);
         }
       }
     };

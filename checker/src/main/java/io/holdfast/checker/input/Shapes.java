@@ -88,6 +88,11 @@ final class Shapes {
 
   /** The meanings that remain. If none does, words are statuses and other results unchecked. */
   List<Meaning> remaining() {
+    if (repeatsRequests()) {
+      // A set's booleans say more than a status.
+      boolean answersToo = answers.some(id -> answers.isBoolean(id) && !answers.isEcho(id));
+      return List.of(returns.isOfSet() && answersToo ? Meaning.VALUE : Meaning.ECHO);
+    }
     // Jepsen's updates all repeat their input, which leaves nothing to count.
     if (returns.meanings().contains(Meaning.ECHO)
         && !returns.isOfLock()
@@ -123,6 +128,19 @@ final class Shapes {
       kept.removeIf(meaning -> meaning != Meaning.IGNORED && !flawless.contains(meaning));
     }
     return kept.isEmpty() ? List.of(returns.observes() ? Meaning.VALUE : Meaning.ECHO) : kept;
+  }
+
+  /**
+   * Whether the results are {@linkplain Answers#areEchoes echoes}, apart from words. Knossos copies
+   * a grant's token into its request, so a model with tokens keeps them unless one would be 0.
+   */
+  boolean repeatsRequests() {
+    return returns.meanings().contains(Meaning.ECHO)
+        && answers.areEchoes()
+        && answers.every(id -> answers.isEcho(id) || answers.isWord(id))
+        && (returns != Returns.GRANT
+            || !answers.model.vocabulary().requiresTokens()
+            || answers.some(id -> answers.number(id) == 0));
   }
 
   /**

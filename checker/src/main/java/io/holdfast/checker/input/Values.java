@@ -111,6 +111,11 @@ final class Values {
     return says(value) != null || outcomeNamed(value) != null;
   }
 
+  /** Whether it can be a status, and is no number. */
+  static boolean isWord(@Nullable Object value) {
+    return isFlag(value) && integer(value) == NONE;
+  }
+
   /** The value if it is a list of two; otherwise {@code null}. */
   static @Nullable List<?> pair(@Nullable Object value) {
     return value instanceof List<?> list && list.size() == 2 ? list : null;

@@ -171,6 +171,65 @@ class InferredResultsTest {
     assertThat(said.text().contains("result was not checked")).as(said.text()).isEqualTo(named);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          mutex | 0 acquire 0 0; 3 acquire 3 3 | 1
+          owner-mutex | 0 acquire 0 0; 1 acquire 1 1 | 1
+          owner-mutex | 0 acquire 0 0; 1 acquire 0 0 | 1
+          owner-mutex | 0 acquire "0" "0"; 1 acquire "1" "1" | 1
+          owner-mutex | 0 tryAcquire 0 0; 0 release 0 0; 1 tryAcquire 1 1; 1 release 1 1 | 0
+          owner-mutex | 0 tryAcquire 0 0; 1 tryAcquire 1 false; 0 release 0 0; 1 tryAcquire 1 1 | 0
+          owner-mutex | 1 tryAcquire 1 1; 0 tryAcquire 0 false; 0 tryAcquire 0 0 | 1
+          owner-mutex | 0 acquire 0 0; 0 release 0 null; 1 acquire 1 null; 2 acquire 2 2 | 1
+          owner-mutex | 0 acquire null 1; 0 release 0 0; 2 acquire null 1; 2 release 2 2 | 0
+          reentrant-mutex | 0 acquire 0 0; 0 acquire 0 0; 0 release 0 0; 1 acquire 1 1 | 1
+          owner-mutex --strict-results | 0 acquire 0 0; 3 acquire 3 3 | 1
+          owner-mutex --strict-results | 0 tryAcquire 0 0; 0 release 0 0; 1 tryAcquire 1 1 | 0
+          rw-lock | 0 acquire 0 0; 1 acquire 1 1 | 1
+          register | 0 write 1 1; 0 write 0 0; 1 read null 0 | 0
+          register | 0 write 1 1; 0 write 0 0; 1 read null 1 | 1
+          cas-register | 0 write 1 1; 0 write 0 0; 0 cas [1,2] false; 1 read null 0 | 0
+          cas-register | 0 write 1 1; 0 write 0 0; 0 cas [1,2] true | 1
+          register | 0 write 1 null; 0 write 0 0; 1 read null 1 | 1
+          kv | 0 put 1 1; 0 put 0 0; 1 get null 1 | 1
+          queue | 0 enqueue 0 0; 0 enqueue 1 "ok"; 1 dequeue null 0 | 0
+          queue | 0 enqueue 0 0; 0 enqueue 1 "ok"; 1 dequeue null 1 | 1
+          set | 0 add 0 0; 0 add 1 1; 1 read null [1] | 1
+          set | 0 add 0 0; 0 add 1 null; 1 read null [0,1] | 0
+          set | 0 add 0 0; 0 add 0 false; 0 add 1 true; 1 read null [0,1] | 0
+          set | 0 add 0 0; 0 add 1 false | 1
+          counter | 0 add 0 0; 0 add 1 1; 0 add 0 0; 0 add 1 1; 1 read null 2 | 0
+          """)
+  void numbersThatAllRepeatTheirRequestsAreEchoes(String model, String operations, int code) {
+    assertVerdict(check(model, operations), code, code == 0 ? "valid" : "invalid");
+  }
+
+  @Test
+  void anEchoedZeroIsNoRefusalOfALockWithTokens() {
+    Said said = check("fenced-lock", "0 acquire 0 0; 3 acquire 3 3");
+    assertThat(said.code()).as(said.text()).isEqualTo(2);
+    assertThat(said.text()).contains("token");
+    assertVerdict(
+        check("fenced-lock", "0 acquire 2 2; 0 release 2 2; 1 acquire 1 1"), 1, "invalid");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          owner-mutex | 1 tryAcquire 0 1; 2 tryAcquire 0 0; 1 release null 1
+          owner-mutex | 1 acquire null 1; 2 tryAcquire 0 0; 1 release null 1
+          owner-mutex | 1 tryAcquire 1 1; 2 tryAcquire 2 0; 1 release 1 1
+          owner-mutex --result acquire=status | 1 acquire 1 1; 0 acquire 0 0
+          """)
+  void aZeroAmongOtherResultsStaysARefusal(String model, String operations) {
+    assertVerdict(check(model, operations), 0, "valid");
+  }
+
   private static void assertVerdict(Said said, int code, String verdict) {
     assertThat(said.text()).startsWith(verdict);
     assertThat(said.code()).as(said.text()).isEqualTo(code);
