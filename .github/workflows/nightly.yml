@@ -104,6 +104,7 @@ jobs:
           - nightly-no-defect
           - nightly-faults
           - nightly-packets
+          - nightly-kit-calls
           - nightly-scenes
           - nightly-failover
           - nightly-upgrade

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.clients;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest;
+import io.holdfast.chaos.driver.CallKind;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.Dialect;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +69,7 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   private final GrantFields grants = new GrantFields(capabilities);
   private final AtomicInteger moves = new AtomicInteger();
   private volatile @Nullable ClientHost holders;
+  private volatile Set<CallKind> callKinds = Set.of();
 
   private ClientProcesses(Access access, Path logs) {
     this.access = access;
@@ -151,6 +155,30 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   /** Whether the driver declares that its library keeps the rule for failover. */
   public boolean failsOver() {
     return hosts.get(0).process().protocol() >= FAILOVER_PROTOCOL;
+  }
+
+  /** Enables the kinds of call to which the driver opts in, and those that these faults allow. */
+  public void selectCallKinds(List<String> faults) {
+    Set<String> features = hosts.get(0).process().features();
+    boolean mayCutOff = freesLocks() && access.dialect() != null;
+    callKinds =
+        Arrays.stream(CallKind.values())
+            .filter(
+                it ->
+                    CallKind.OF_DRIVER.contains(it)
+                        ? features.contains(it.enabledBy())
+                        : mayCutOff && faults.contains(it.enabledBy()))
+            .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Those that were selected. */
+  public Set<CallKind> callKinds() {
+    return callKinds;
+  }
+
+  private boolean freesLocks() {
+    return capabilities.contains(Capability.LEASES)
+        || capabilities.contains(Capability.CONNECTIONS);
   }
 
   private Path log(int number) {
@@ -239,9 +267,7 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   /** The same testbed with the faults that hit these processes. */
   public Testbed withFaults(Testbed testbed) {
     List<Nemesis> nemeses = new ArrayList<>(testbed.nemeses());
-    boolean freesLocks =
-        capabilities.contains(Capability.LEASES) || capabilities.contains(Capability.CONNECTIONS);
-    ClientFault.all().forEach(fault -> nemeses.add(fault.on(this::targets, access, freesLocks)));
+    ClientFault.all().forEach(fault -> nemeses.add(fault.on(this::targets, access, freesLocks())));
     return new Extended(testbed, List.copyOf(nemeses));
   }
 

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DriverKit {
   private static final List<String> SCRIPTS = List.of("holdfast_driver.py", "holdfast-driver.js");
-  private static final List<String> CLASSES = List.of("Driver", "Client", "Hold", "Loop", "Json");
+  private static final List<String> CLASSES =
+      List.of("Driver", "Client", "Hold", "Loop", "Worker", "Cancellation", "Json");
 
   private static @Nullable Path directory;
 

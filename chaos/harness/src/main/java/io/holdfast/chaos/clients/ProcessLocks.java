@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.clients.DriverProcess.Call;
 import io.holdfast.chaos.driver.Answers;
+import io.holdfast.chaos.driver.CallControl;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.Dialect;
 import io.holdfast.chaos.driver.LockDriver;
@@ -16,12 +17,15 @@ import io.holdfast.chaos.driver.OutcomeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -37,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Its state belongs to the workloads' loop.
  */
-final class ProcessLocks implements LockDriver {
+final class ProcessLocks implements LockDriver, CallControl, CallControl.Source {
   private static final int POLLS_PER_TTL = 10;
 
   /** A service may grant far less than a long TTL. */
@@ -63,6 +67,8 @@ final class ProcessLocks implements LockDriver {
   private final Gate network = new Gate();
   private final Map<Long, RemoteHold> holds = new HashMap<>();
   private final Map<Long, CompletableFuture<Optional<Hold>>> acquires = new HashMap<>();
+  private final Set<CompletableFuture<Void>> releases = new HashSet<>();
+  private final AtomicInteger lostResponses = new AtomicInteger();
   private final Answers answers = new Answers();
   private List<String> peers = List.of();
   private List<String> endpoints = List.of();
@@ -71,6 +77,8 @@ final class ProcessLocks implements LockDriver {
   private CompletableFuture<JsonNode> opening = new CompletableFuture<>();
   private Runnable onSessionLost = () -> {};
   private boolean polling;
+  private boolean cancelsNext;
+  private int sharedThreads;
   private volatile boolean crashed;
   private volatile @Nullable RequestStall stall;
 
@@ -109,8 +117,12 @@ final class ProcessLocks implements LockDriver {
   private boolean passes(String peer, Relay.Direction direction, byte[] data)
       throws InterruptedException {
     RequestStall current = stall;
-    if (current != null) {
-      current.pass(direction, data);
+    if (current != null && !current.pass(direction, data)) {
+      lostResponses.incrementAndGet();
+      if (relay != null) {
+        relay.disconnect();
+      }
+      return false;
     }
     network.pass();
     host.network().pass();
@@ -169,6 +181,14 @@ final class ProcessLocks implements LockDriver {
     if (wanted.cached()) {
       request.put("cached", true);
     }
+    if (cancelsNext) {
+      request.put("cancelled", true);
+      cancelsNext = false;
+    }
+    if (sharedThreads > 0) {
+      request.put("thread", "thread-" + sharedThreads);
+    }
+    int lostBefore = lostResponses.get();
     long sentNanos = System.nanoTime();
     Call call = process.call(request);
     CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
@@ -178,6 +198,7 @@ final class ProcessLocks implements LockDriver {
             .whenCompleteAsync(
                 (answer, failure) -> {
                   acquires.remove(call.id(), result);
+                  failIfResponseWasLost(lostBefore, result);
                   String outcome = failure == null ? answer.path("result").asText() : "";
                   Optional<String> breach =
                       outcome.equals("granted")
@@ -197,12 +218,24 @@ final class ProcessLocks implements LockDriver {
                   } else if (outcome.equals("busy")) {
                     note(Answers.Call.ACQUIRE, wanted.lock(), answer);
                     result.complete(Optional.empty());
+                  } else if (outcome.equals("cancelled")) {
+                    result.completeExceptionally(unknown("cancelled", "the call was cancelled"));
                   } else {
                     result.completeExceptionally(unknown("unexpected-result", answer.toString()));
                   }
                 },
                 loop);
     return result;
+  }
+
+  /**
+   * A library that repeats its request may take the first attempt's effect for another client's.
+   */
+  private void failIfResponseWasLost(int lostBefore, CompletableFuture<?> result) {
+    if (lostResponses.get() != lostBefore) {
+      result.completeExceptionally(
+          unknown("connection-broken", "the harness broke the connection during the call"));
+    }
   }
 
   private void granted(
@@ -302,15 +335,49 @@ final class ProcessLocks implements LockDriver {
   }
 
   private void sessionLost() {
-    Map.copyOf(acquires)
-        .forEach(
-            (id, result) -> {
-              if (openedIn != null) {
-                openedIn.call(request("cancel").put("call", id));
-              }
-              result.completeExceptionally(
-                  unknown("session-lost", "the session ended during the request"));
-            });
+    cancelAcquires();
+    OutcomeException lost = unknown("session-lost", "the session ended during the request");
+    List.copyOf(acquires.values()).forEach(it -> it.completeExceptionally(lost));
+  }
+
+  @Override
+  public CallControl control() {
+    return this;
+  }
+
+  @Override
+  public void cancelAcquires() {
+    for (long id : acquires.keySet()) {
+      if (openedIn != null) {
+        openedIn.call(request("cancel").put("call", id));
+      }
+    }
+  }
+
+  @Override
+  public void cancelNextAcquire() {
+    cancelsNext = true;
+  }
+
+  @Override
+  public void shareNewThread() {
+    sharedThreads++;
+  }
+
+  @Override
+  public void loseNextResponse() {
+    RequestStall current = stall;
+    if (current != null) {
+      current.loseNextResponse();
+    }
+  }
+
+  @Override
+  public void die() {
+    crash();
+    OutcomeException dead = unknown("client-killed", "the client died during the call");
+    List.copyOf(acquires.values()).forEach(it -> it.completeExceptionally(dead));
+    List.copyOf(releases).forEach(it -> it.completeExceptionally(dead));
   }
 
   @Override
@@ -460,11 +527,25 @@ final class ProcessLocks implements LockDriver {
     private CompletableFuture<Void> sendRelease() {
       if (released == null) {
         holds.remove(id, this);
-        released =
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        released = result;
+        releases.add(result);
+        int lostBefore = lostResponses.get();
+        var unused =
             process
                 .call(request("release").put("lease", id))
                 .answer()
-                .thenAccept(answer -> note(Answers.Call.RELEASE, lock, answer));
+                .whenComplete(
+                    (answer, failure) -> {
+                      loop.execute(() -> releases.remove(result));
+                      failIfResponseWasLost(lostBefore, result);
+                      if (failure == null) {
+                        note(Answers.Call.RELEASE, lock, answer);
+                        result.complete(null);
+                      } else {
+                        result.completeExceptionally(failure);
+                      }
+                    });
       }
       return released;
     }

@@ -13,6 +13,7 @@ final class RequestStall implements LockDriver.Stall {
     SENT,
     RECEIVED,
     STALLED,
+    LOSING,
     ENDED
   }
 
@@ -26,13 +27,20 @@ final class RequestStall implements LockDriver.Stall {
     this.onStalled = onStalled;
   }
 
-  /** Returns when the data may go on. The start or end of a connection is no request. */
-  synchronized void pass(Direction direction, byte[] data) throws InterruptedException {
+  /**
+   * Returns when the data may go on. The start or end of a connection is no request.
+   *
+   * @return false for the response that is lost, whose connection must be broken
+   */
+  synchronized boolean pass(Direction direction, byte[] data) throws InterruptedException {
     if (direction == Direction.TO_CLIENT) {
       if (data.length > 0 && phase == Phase.SENT) {
         phase = Phase.RECEIVED;
+      } else if (data.length > 0 && phase == Phase.LOSING) {
+        phase = Phase.ENDED;
+        return false;
       }
-      return;
+      return true;
     }
     if (data.length > 0 && (phase == Phase.IDLE || phase == Phase.RECEIVED)) {
       sawRequest = true;
@@ -43,6 +51,15 @@ final class RequestStall implements LockDriver.Stall {
     }
     while (phase == Phase.STALLED) {
       wait();
+    }
+    return true;
+  }
+
+  /** Delivers the requests that were held back, and loses the next response. */
+  synchronized void loseNextResponse() {
+    if (phase == Phase.STALLED) {
+      phase = Phase.LOSING;
+      notifyAll();
     }
   }
 

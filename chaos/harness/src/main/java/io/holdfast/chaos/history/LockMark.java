@@ -11,6 +11,8 @@ public enum LockMark {
   PAUSED("paused"),
   STALLED("stalled"),
   RESUMED("resumed"),
+  ABORTED("aborted"),
+  MANY_HOLDS("many-holds"),
   REVIVED("revived"),
   LATE_RELEASE("late-release"),
   LATE_RELEASE_RESULT("late-release-result");

@@ -1,7 +1,9 @@
 package io.holdfast.chaos.history;
 
+import io.holdfast.chaos.driver.CallKind;
 import io.holdfast.checker.history.History;
 import java.util.List;
+import java.util.Set;
 
 /** A scene that a run could not play. It is reported as not tested, and changes no verdict. */
 public record UnplayedScene(String name, String why) {
@@ -12,6 +14,16 @@ public record UnplayedScene(String name, String why) {
   public static final String RESUMED_LEADER = "resumed leader";
 
   private static final String MARK = "not-played";
+
+  /** Those to which a driver with these kinds of call has not opted in. */
+  public static List<UnplayedScene> ofDriverWith(Set<CallKind> kinds) {
+    String why = "the driver does not opt in to '%s' (docs/driver-kit.md)";
+    return CallKind.OF_DRIVER.stream()
+        .sorted()
+        .filter(it -> !kinds.contains(it))
+        .map(it -> new UnplayedScene(it.scene(), why.formatted(it.enabledBy())))
+        .toList();
+  }
 
   /** Records it as a mark. */
   public void record(Recorder recorder) {

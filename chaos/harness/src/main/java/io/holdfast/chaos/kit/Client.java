@@ -14,6 +14,11 @@ public final class Client {
   private Driver.@Nullable Locks locks;
   volatile boolean closed;
 
+  /** The thread that acquires named last, and its name. Only the reader of requests uses them. */
+  @Nullable Worker shared;
+
+  String sharedName = "";
+
   Client(List<String> endpoints, long ttlMillis, int timeoutMillis) {
     this.endpoints = endpoints;
     this.ttlMillis = ttlMillis;

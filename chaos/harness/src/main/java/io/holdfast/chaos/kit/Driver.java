@@ -2,6 +2,7 @@ package io.holdfast.chaos.kit;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +24,27 @@ public final class Driver {
   /** One instance of the library. Must be thread-safe. */
   @FunctionalInterface
   public interface Locks {
-    /** Tries once. Returns what unlocks the lock, or null if it is held. */
+    /**
+     * Tries once, or with {@link Option#WAIT} for {@link Hold#waitMillis()}. Returns what unlocks
+     * the lock, or null if it was not granted.
+     */
     @Nullable AutoCloseable tryLock(String name, Hold hold) throws Exception;
+  }
+
+  /** A further kind of call that the harness may make. */
+  public enum Option {
+    /** {@code tryLock} lets the library wait for {@link Hold#waitMillis()}. */
+    WAIT("wait"),
+    /** The thread may be interrupted before or inside {@code tryLock}. */
+    CANCEL("cancel"),
+    /** One thread may hold dozens of locks. */
+    MANY_LOCKS("manyLocks");
+
+    final String feature;
+
+    Option(String feature) {
+      this.feature = feature;
+    }
   }
 
   /** The call had no effect and never will. */
@@ -38,15 +58,20 @@ public final class Driver {
   }
 
   /**
-   * Serves standard input, and halts the JVM at its end. What the library prints goes to standard
-   * error.
+   * Serves standard input, and halts the JVM at its end. What the library prints to {@code
+   * System.out} goes to standard error.
    *
    * @param name the driver's name in reports
    */
   public static void serve(String name, Library library) throws IOException {
+    serve(name, library, new Option[0]);
+  }
+
+  /** The same for a driver that opts in to further kinds of call. */
+  public static void serve(String name, Library library, Option... options) throws IOException {
     PrintStream responses = System.out;
     System.setOut(System.err);
-    new Loop(name, library, responses).serve(System.in);
+    new Loop(name, library, List.of(options), responses).serve(System.in);
     // A library's shutdown hook may wait for servers that are gone.
     Runtime.getRuntime().halt(0);
   }

@@ -16,12 +16,22 @@ public final class Hold {
   final CompletableFuture<Boolean> lost = new CompletableFuture<>();
   @Nullable Long token;
   long ttlMillis;
+  private final long waitMillis;
   private @Nullable Callable<Boolean> renew;
   private @Nullable LongSupplier remainingMillis;
   private volatile long sentNanos = System.nanoTime();
 
-  Hold(long ttlMillis) {
+  Hold(long ttlMillis, long waitMillis) {
     this.ttlMillis = ttlMillis;
+    this.waitMillis = waitMillis;
+  }
+
+  /**
+   * How long this try may wait. It is at most half the TTL, and 0 without {@link
+   * Driver.Option#WAIT}.
+   */
+  public long waitMillis() {
+    return waitMillis;
   }
 
   /** Sets the fencing token. */

@@ -42,6 +42,10 @@ final class Json {
     return List.copyOf(values);
   }
 
+  boolean has(String field) {
+    return fields.containsKey(field);
+  }
+
   String text(String field) {
     return texts(field).get(0);
   }
@@ -70,6 +74,9 @@ final class Json {
   }
 
   private static String literal(Object value) {
+    if (value instanceof List<?> list) {
+      return list.stream().map(Json::literal).collect(Collectors.joining(",", "[", "]"));
+    }
     return value instanceof String text
         ? text.chars().mapToObj(Json::escape).collect(Collectors.joining("", "\"", "\""))
         : value.toString();

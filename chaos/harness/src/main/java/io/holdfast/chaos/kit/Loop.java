@@ -1,9 +1,9 @@
 package io.holdfast.chaos.kit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.holdfast.chaos.kit.Driver.Option;
 import io.holdfast.chaos.kit.Driver.Unavailable;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,35 +14,40 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reads requests on one thread, which never blocks, and gives each acquire another. */
 final class Loop {
   private static final int POLL_MILLIS_MIN = 20;
   private static final int POLL_MILLIS_MAX = 60;
-  private static final int RENEWALS_PER_TTL = 3;
+
+  /** A lease counts from the start of its try, so a longer wait would leave nothing to rely on. */
+  private static final int WAITS_PER_TTL = 2;
 
   private interface Task {
     void run() throws Exception;
   }
 
-  /**
-   * @param ending the last task of the hold's thread, from whoever removes the lease from the map
-   */
-  private record Lease(
-      Client client, Hold hold, AutoCloseable unlock, BlockingQueue<Runnable> ending) {}
+  private record Acquire(
+      long id, Client client, Json request, Worker worker, Cancellation cancellation) {}
+
+  /** Whoever removes it from the map tells its worker. */
+  private record Lease(Client client, Hold hold, AutoCloseable unlock, Worker worker) {}
 
   private final String name;
   private final Driver.Library library;
+  private final List<Option> options;
   private final PrintStream out;
   private final Map<String, Client> clients = new HashMap<>();
   private final Map<Long, Lease> leases = new ConcurrentHashMap<>();
+  private final Map<Long, Cancellation> cancellations = new ConcurrentHashMap<>();
   private final Set<Class<?>> logged = ConcurrentHashMap.newKeySet();
 
-  Loop(String name, Driver.Library library, PrintStream out) {
+  Loop(String name, Driver.Library library, List<Option> options, PrintStream out) {
+    this.options = options;
     this.name = name;
     this.library = library;
     this.out = out;
@@ -59,7 +64,10 @@ final class Loop {
 
   private void handle(long id, Json request) {
     switch (request.text("op")) {
-      case "hello" -> respond(id, Map.of("name", name, "features", List.of()));
+      case "hello" ->
+          respond(
+              id,
+              Map.of("name", name, "features", options.stream().map(it -> it.feature).toList()));
       case "open" -> {
         int timeoutMillis = Math.toIntExact(request.number("requestTimeoutMillis"));
         clients.put(
@@ -74,7 +82,15 @@ final class Loop {
         } else if (client == null) {
           fail(id, "closed", false, "the client was closed");
         } else {
-          spawn(id, () -> acquire(id, client, request.text("lock"), request.number("waitMillis")));
+          start(new Acquire(id, client, request, workerFor(client, request), new Cancellation()));
+        }
+      }
+      case "cancel" -> {
+        if (options.contains(Option.CANCEL)) {
+          cancellations.getOrDefault(request.number("call"), new Cancellation()).cancel();
+          respond(id, Map.of());
+        } else {
+          fail(id, "unsupported", true, "cancel");
         }
       }
       case "remaining" -> {
@@ -86,7 +102,7 @@ final class Loop {
         if (lease == null) {
           fail(id, "lease-lost", false, "there is no such lease");
         } else {
-          lease.ending().add(() -> guard(id, () -> release(id, lease)));
+          lease.worker().execute(() -> guard(id, () -> release(id, lease)));
         }
       }
       case "close" -> close(id, request.text("client"));
@@ -94,8 +110,40 @@ final class Loop {
     }
   }
 
-  private void acquire(long id, Client client, String lock, long waitMillis) throws Exception {
+  private Worker workerFor(Client client, Json request) {
+    if (!request.has("thread")) {
+      return new Worker(this::log);
+    }
+    if (client.shared == null || !request.text("thread").equals(client.sharedName)) {
+      client.shared = new Worker(this::log);
+      client.sharedName = request.text("thread");
+    }
+    return client.shared;
+  }
+
+  private void start(Acquire call) {
+    if (call.request().has("cancelled") && call.request().text("cancelled").equals("true")) {
+      call.cancellation().cancel();
+    }
+    cancellations.put(call.id(), call.cancellation());
+    call.worker()
+        .execute(
+            () -> {
+              guard(call.id(), () -> acquire(call));
+              cancellations.remove(call.id());
+            });
+  }
+
+  private void acquire(Acquire call) throws Exception {
+    long id = call.id();
+    Client client = call.client();
+    long waitMillis = call.request().number("waitMillis");
     long beganNanos = System.nanoTime();
+    LongSupplier leftMillis =
+        () ->
+            waitMillis < 0
+                ? Long.MAX_VALUE
+                : Math.max(0, waitMillis - NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
     Driver.Locks locks;
     try {
       locks = client.connect(library);
@@ -104,19 +152,31 @@ final class Loop {
       throw new Unavailable(e);
     }
     while (locks != null && !client.closed) {
-      Hold hold = new Hold(client.ttlMillis());
-      Runnable refuse = () -> respond(id, Map.of("result", "busy"));
+      long sliceMillis = options.contains(Option.WAIT) ? client.ttlMillis() / WAITS_PER_TTL : 0;
+      Hold hold = new Hold(client.ttlMillis(), Math.min(sliceMillis, leftMillis.getAsLong()));
+      AutoCloseable unlock = null;
+      Exception failure = null;
+      call.cancellation().beginTry();
       try {
-        AutoCloseable unlock = locks.tryLock(lock, hold);
-        if (unlock != null) {
-          keep(id, new Lease(client, hold, unlock, new ArrayBlockingQueue<>(1)));
-          return;
-        }
-      } catch (Unavailable e) {
-        refuse = () -> fail(id, "unavailable", true, String.valueOf(e.getMessage()));
+        unlock = locks.tryLock(call.request().text("lock"), hold);
+      } catch (Exception e) {
+        failure = e;
       }
-      if (waitMillis >= 0 && NANOSECONDS.toMillis(System.nanoTime() - beganNanos) >= waitMillis) {
-        refuse.run();
+      if (call.cancellation().endTry()) {
+        undo(unlock, failure);
+        respond(id, Map.of("result", "cancelled"));
+        return;
+      }
+      if (unlock != null) {
+        keep(id, new Lease(client, hold, unlock, call.worker()));
+        return;
+      }
+      boolean isOver = leftMillis.getAsLong() == 0;
+      if (failure != null && (isOver || !(failure instanceof Unavailable))) {
+        throw failure;
+      }
+      if (isOver) {
+        respond(id, Map.of("result", "busy"));
         return;
       }
       Thread.sleep(ThreadLocalRandom.current().nextInt(POLL_MILLIS_MIN, POLL_MILLIS_MAX));
@@ -124,7 +184,21 @@ final class Loop {
     fail(id, "closed", false, "the client was closed");
   }
 
-  /** Reports the grant, and renews the hold until it is released or its client is closed. */
+  /** Ends a cancelled try. If its unlock fails, the acquire had an effect all the same. */
+  private void undo(@Nullable AutoCloseable unlock, @Nullable Exception failure) {
+    if (failure != null) {
+      log(failure);
+    }
+    try {
+      if (unlock != null) {
+        unlock.close();
+      }
+    } catch (Exception e) {
+      log(e);
+    }
+  }
+
+  /** Reports the grant. The worker renews the hold until it is released or its client is closed. */
   private void keep(long id, Lease lease) {
     Hold hold = lease.hold();
     Map<String, Object> grant =
@@ -138,20 +212,9 @@ final class Loop {
       fail(id, "closed", false, "the client was closed");
       return;
     }
+    lease.worker().keep(hold);
     respond(id, grant);
     var unused = hold.lost.thenRun(() -> reportLoss(id));
-    Runnable ending = null;
-    while (ending == null) {
-      try {
-        ending = lease.ending().poll(hold.ttlMillis / RENEWALS_PER_TTL + 1, MILLISECONDS);
-        if (ending == null) {
-          hold.renewOnce();
-        }
-      } catch (Exception | Error e) {
-        log(e);
-      }
-    }
-    ending.run();
   }
 
   private synchronized void reportLoss(long id) {
@@ -161,6 +224,7 @@ final class Loop {
   }
 
   private void release(long id, Lease lease) throws Exception {
+    lease.worker().drop(lease.hold());
     lease.unlock().close();
     if (lease.hold().lost.isDone()) {
       fail(id, "lease-lost", false, "the lock was no longer held");
@@ -180,7 +244,7 @@ final class Loop {
         .forEach(
             (key, lease) -> {
               if (lease.client().closed && leases.remove(key, lease)) {
-                lease.ending().add(() -> {});
+                lease.worker().execute(() -> lease.worker().drop(lease.hold()));
               }
             });
     spawn(
@@ -191,7 +255,6 @@ final class Loop {
         });
   }
 
-  /** No pool: after a failed unlock, a reentrant lock would take the thread for its holder. */
   private void spawn(long id, Task task) {
     new Thread(() -> guard(id, task), "call-" + id).start();
   }

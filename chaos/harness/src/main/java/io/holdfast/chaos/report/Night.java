@@ -1,11 +1,13 @@
 package io.holdfast.chaos.report;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.driver.CallKind;
 import io.holdfast.chaos.history.UnplayedScene;
 import io.holdfast.pages.Html;
 import io.holdfast.pages.JunitXml;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -184,8 +186,22 @@ public record Night(
       return run.settings().faults().containsAll(other.settings().faults())
           && run.notTested().stream().noneMatch(it -> it.name().equals(scene.name()));
     }
-    return run.settings().workloads().containsAll(other.settings().workloads())
-        && run.notTested().stream().noneMatch(Night::isScene);
+    boolean hasWorkloads = run.settings().workloads().containsAll(other.settings().workloads());
+    Optional<CallKind> kind = callKindOf(scene);
+    if (kind.isPresent()) {
+      return hasWorkloads
+          && (CallKind.OF_DRIVER.contains(kind.get())
+              || run.settings().faults().contains(kind.get().enabledBy()))
+          && run.notTested().stream().noneMatch(it -> it.name().equals(scene.name()));
+    }
+    return hasWorkloads
+        && run.notTested().stream().noneMatch(it -> isScene(it) && callKindOf(it).isEmpty());
+  }
+
+  private static Optional<CallKind> callKindOf(Fact scene) {
+    return Arrays.stream(CallKind.values())
+        .filter(it -> scene.name().equals(UnplayedScene.PREFIX + it.scene()))
+        .findFirst();
   }
 
   private static List<RunRecord> records(List<Attempt> attempts) {

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.driver.Answers;
+import io.holdfast.chaos.driver.CallControl;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.driver.PortableSession;
@@ -10,7 +11,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Moves the results and callbacks of a driver to the workloads' thread. */
-record LoopDriver(LockDriver driver, Executor loop) implements LockDriver {
+record LoopDriver(LockDriver driver, Executor loop) implements LockDriver, CallControl.Source {
+  @Override
+  public CallControl control() {
+    return CallControl.of(driver);
+  }
+
   @Override
   public CompletableFuture<Optional<Hold>> acquire(LockRequest request) {
     return acquire(request, result -> {});

@@ -2,6 +2,7 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.clients.ClientProcesses;
 import io.holdfast.chaos.clients.Daemons;
+import io.holdfast.chaos.driver.CallKind;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.LockDriver;
@@ -22,7 +23,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** One thread for all workloads, real time, real clients. */
-final class RealEnvironment implements Environment, HoldClients, AutoCloseable {
+final class RealEnvironment implements Environment, HoldClients, CallKind.Source, AutoCloseable {
   private final long originNanos = System.nanoTime();
   private final ScheduledThreadPoolExecutor loop;
   private final List<String> addresses;
@@ -163,6 +164,11 @@ final class RealEnvironment implements Environment, HoldClients, AutoCloseable {
   @Override
   public Set<Capability> capabilities() {
     return drivers.capabilities();
+  }
+
+  @Override
+  public Set<CallKind> callKinds() {
+    return drivers instanceof ClientProcesses processes ? processes.callKinds() : Set.of();
   }
 
   @Override

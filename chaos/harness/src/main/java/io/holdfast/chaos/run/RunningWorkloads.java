@@ -1,7 +1,9 @@
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.clients.ClientProcesses;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.history.Recorder;
+import io.holdfast.chaos.history.UnplayedScene;
 import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.workload.Leases;
 import io.holdfast.chaos.workload.Problems;
@@ -66,6 +68,13 @@ final class RunningWorkloads {
    * @param watch gets the leases of the workloads whose overdue locks postpone faults
    */
   void start(Consumer<Leases> watch) throws InterruptedException {
+    if (settings.driver() instanceof ClientProcesses clients) {
+      clients.selectCallKinds(settings.faults());
+      // The user cannot change the driver of a built-in system.
+      if (settings.system().needsClientProcesses()) {
+        UnplayedScene.ofDriverWith(clients.callKinds()).forEach(it -> it.record(recorder));
+      }
+    }
     for (Workload workload : settings.workloads()) {
       Leases own = newLeases();
       leases.add(own);

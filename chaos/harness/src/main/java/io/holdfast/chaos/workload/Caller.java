@@ -1,6 +1,7 @@
 package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.driver.Answers.Call;
+import io.holdfast.chaos.driver.CallKind;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockDriver.Hold;
@@ -147,7 +148,7 @@ public final class Caller {
                 return Optional.empty();
               }
               if (hold.isEmpty()) {
-                refused(open, wish, isReleasing);
+                refused(open, wish, isReleasing || mayQueue());
                 return Optional.empty();
               }
               long token =
@@ -206,9 +207,14 @@ public final class Caller {
     driver.pause(nanos);
   }
 
-  /** A library may refuse a lock that it is still releasing, which shows no other holder. */
-  private static void refused(OpenOperation open, LockRequest wish, boolean isReleasing) {
-    if (wish.timeout().isZero() && !isReleasing) {
+  /** A library that waits may refuse a free lock because of its queue, or have no single try. */
+  private boolean mayQueue() {
+    return CallScenes.kindsOf(context).contains(CallKind.WAIT);
+  }
+
+  /** A library may also refuse a lock that it is still releasing, which shows no other holder. */
+  private static void refused(OpenOperation open, LockRequest wish, boolean mayBeFree) {
+    if (wish.timeout().isZero() && !mayBeFree) {
       open.fail();
     } else {
       open.fail("NotInTime");

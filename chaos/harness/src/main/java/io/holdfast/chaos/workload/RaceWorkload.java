@@ -61,6 +61,7 @@ record RaceWorkload() implements Workload {
     private final List<Caller> callers = new ArrayList<>();
     private final Set<String> idle = new LinkedHashSet<>();
     private final List<StalledCall> stalls;
+    private final CallScenes calls;
     private long rounds;
     private long reuses;
 
@@ -72,6 +73,7 @@ record RaceWorkload() implements Workload {
       }
       repeat(this::round, (2.0 * callers.size() + 1) / load.clients());
       this.stalls = StalledCall.start(this, callers.get(0).driver(), StalledCall.Kind.ACQUIRE);
+      this.calls = new CallScenes(this);
     }
 
     /** Idle lock n has every 2^(n+1)th reuse, as the marks of a ruler. */
@@ -107,12 +109,13 @@ record RaceWorkload() implements Workload {
 
     @Override
     public CompletableFuture<Void> finish() {
+      CompletableFuture<Void> scenes = calls.finish();
       return new FinalAcquires(this)
           .all(callers.get(0), List.copyOf(idle))
           .thenCompose(
               done ->
                   CompletableFuture.allOf(
-                      Caller.closeAll(callers.stream()), StalledCall.finish(stalls)));
+                      Caller.closeAll(callers.stream()), StalledCall.finish(stalls), scenes));
     }
   }
 }

@@ -7,6 +7,8 @@ const {setTimeout: sleep} = require('node:timers/promises');
 const POLL_MILLIS_MIN = 20;
 const POLL_MILLIS_MAX = 60;
 const RENEWALS_PER_TTL = 3;
+const WAITS_PER_TTL = 2; // A lease counts from the start of its try, so a longer wait would leave nothing to rely on.
+const OPTIONS = ['wait', 'cancel', 'manyLocks'];
 const TRUSTED_SHARE_OF_TTL = 0.95; // The server's clock may run faster than ours.
 
 /**
@@ -25,14 +27,19 @@ const TRUSTED_SHARE_OF_TTL = 0.95; // The server's clock may run faster than our
  * @property {() => unknown} [renew]
  * @property {() => number} [remainingMillis]
  * @property {() => void} lose
+ * @property {number} waitMillis How long this try may wait. It is at most half the TTL, and 0 without the option wait.
+ * @property {AbortSignal} signal With the option cancel, it may be aborted before or during the try.
  */
+/** @typedef {{wait?: boolean, cancel?: boolean, manyLocks?: boolean}} Options Further kinds of call that the harness may make. */
+/** @typedef {{name: string, connect: Connect, features: string[]}} Driver */
 /** @typedef {(() => unknown) | null | undefined | false} Unlock */
 /** @typedef {(name: string, hold: Hold) => Unlock | Promise<Unlock>} TryLock */
 /** @typedef {(client: Client) => TryLock | Promise<TryLock>} Connect */
 /** @typedef {{client: Client, resources: (() => unknown)[], closed: boolean, tryLock?: Promise<TryLock>}} Instance */
 /**
  * @typedef {{id: number, op: string, client: string, endpoints: string[], ttlMillis: number,
- *   requestTimeoutMillis: number, lock: string, mode: string, waitMillis: number, lease: number}} Request
+ *   requestTimeoutMillis: number, lock: string, mode: string, waitMillis: number, lease: number, call: number,
+ *   cancelled?: boolean}} Request
  */
 
 class Failure extends Error {
@@ -56,6 +63,8 @@ const write = process.stdout.write.bind(process.stdout);
 const instances = new Map();
 /** @type {Map<number, Lease>} */
 const leases = new Map();
+/** @type {Map<number, AbortController>} */
+const cancellations = new Map();
 /** @type {Set<string>} */
 const logged = new Set();
 
@@ -86,12 +95,12 @@ class Lease {
   unlock = () => false;
   renewal = Promise.resolve();
 
-  /** @param {number} id @param {Instance} instance */
-  constructor(id, instance) {
+  /** @param {number} id @param {Instance} instance @param {number} waitMillis @param {AbortSignal} signal */
+  constructor(id, instance, waitMillis, signal) {
     this.id = id;
     this.instance = instance;
     /** @type {Hold} */
-    this.hold = {ttlMillis: instance.client.ttlMillis, lose: () => this.lose()};
+    this.hold = {ttlMillis: instance.client.ttlMillis, lose: () => this.lose(), waitMillis, signal};
   }
 
   get kept() {
@@ -103,6 +112,7 @@ class Lease {
     if (typeof unlock !== 'function') throw new TypeError(`tryLock must return a function that unlocks, not ${unlock}`);
     const token = this.hold.token === undefined ? {} : {token: BigInt(this.hold.token)};
     respond(this.id, {result: 'granted', remainingMillis: this.validMillis(), ...token});
+    cancellations.delete(this.id);
     this.unlock = unlock;
     leases.set(this.id, this);
     if (this.lost) this.reportLoss();
@@ -163,8 +173,8 @@ function open({client: name, endpoints, ttlMillis, requestTimeoutMillis: timeout
   instances.set(name, instance);
 }
 
-/** @param {Request} request @param {Connect} connect */
-async function acquire({id, client, lock, mode, waitMillis}, connect) {
+/** @param {Request} request @param {Driver} driver @param {AbortSignal} signal */
+async function acquire({id, client, lock, mode, waitMillis}, {connect, features}, signal) {
   if (mode !== 'exclusive') throw new Failure('unsupported', `the mode ${mode}`, true);
   const deadline = waitMillis < 0 ? Infinity : performance.now() + waitMillis;
   const instance = requireOpen(instances.get(client));
@@ -175,17 +185,22 @@ async function acquire({id, client, lock, mode, waitMillis}, connect) {
   });
   const tryLock = await instance.tryLock;
   for (;;) {
-    const lease = new Lease(id, requireOpen(instance));
+    const sliceMillis = features.includes('wait') ? instance.client.ttlMillis / WAITS_PER_TTL : 0;
+    const leftMillis = Math.max(0, deadline - performance.now());
+    const lease = new Lease(id, requireOpen(instance), Math.ceil(Math.min(sliceMillis, leftMillis)), signal);
     /** @type {object} */
     let refusal = {result: 'busy'};
     try {
       const unlock = await tryLock(lock, lease.hold);
       requireOpen(instance);
-      if (unlock) return lease.grant(unlock);
+      if (unlock && !signal.aborted) return lease.grant(unlock);
+      if (unlock) await unlock();
     } catch (cause) {
-      if (!(cause instanceof Unavailable)) throw cause;
-      refusal = cause.response;
+      if (signal.aborted) log(cause);
+      else if (cause instanceof Unavailable) refusal = cause.response;
+      else throw cause;
     }
+    if (signal.aborted) return respond(id, {result: 'cancelled'});
     if (performance.now() >= deadline) return respond(id, refusal);
     await sleep(POLL_MILLIS_MIN + Math.random() * (POLL_MILLIS_MAX - POLL_MILLIS_MIN));
   }
@@ -201,17 +216,25 @@ async function close(name) {
   for (const closeResource of instance.resources) await closeResource();
 }
 
-/** @param {Request} request @param {string} name @param {Connect} connect */
-async function handle(request, name, connect) {
+/** @param {Request} request @param {Driver} driver */
+async function handle(request, driver) {
   const lease = leases.get(request.lease);
   switch (request.op) {
     case 'hello':
-      return respond(request.id, {name, features: []});
+      return respond(request.id, {name: driver.name, features: driver.features});
     case 'open':
       open(request);
       return respond(request.id);
-    case 'acquire':
-      return acquire(request, connect);
+    case 'acquire': {
+      const cancellation = new AbortController();
+      if (request.cancelled) cancellation.abort();
+      cancellations.set(request.id, cancellation);
+      return acquire(request, driver, cancellation.signal).finally(() => cancellations.delete(request.id));
+    }
+    case 'cancel':
+      if (!driver.features.includes('cancel')) throw new Failure('unsupported', request.op, true);
+      cancellations.get(request.call)?.abort();
+      return respond(request.id);
     case 'remaining':
       return respond(request.id, {remainingMillis: lease?.validMillis() ?? 0});
     case 'release':
@@ -227,17 +250,22 @@ async function handle(request, name, connect) {
 }
 
 /**
- * Serves standard input, and exits at its end. What the library prints goes to standard error.
+ * Serves standard input, and exits at its end. What the library prints to process.stdout goes to standard error.
  * @param {string} name The driver's name in reports.
  * @param {Connect} connect Called at a client's first acquire, and at the next one if it fails.
+ * @param {Options} [options]
  */
-function serve(name, connect) {
+function serve(name, connect, options = {}) {
+  const features = Object.entries(options).filter(([, isOn]) => isOn).map(([option]) => option);
+  for (const option of features) {
+    if (!OPTIONS.includes(option)) console.error(`serve ignores the option '${option}'; expected some of ${OPTIONS.join(', ')}`);
+  }
   process.stdout.write = process.stderr.write.bind(process.stderr);
   // A library's background renewal may fail under a fault, which must not end the other clients.
   process.on('unhandledRejection', log);
   createInterface({input: process.stdin}).on('close', () => process.exit()).on('line', line => {
     const request = JSON.parse(line);
-    handle(request, name, connect).catch(cause => {
+    handle(request, {name, connect, features}).catch(cause => {
       if (!(cause instanceof Failure)) log(cause);
       respond(request.id, (cause instanceof Failure ? cause : new Failure('outcome-unknown', cause)).response);
     });

@@ -11,10 +11,14 @@ import io.holdfast.chaos.clients.DriverProcess.Call;
 import io.holdfast.chaos.driver.OutcomeException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,9 +76,65 @@ class DriverKitTest {
       failureIsDefiniteOnlyIfNothingHappened();
       onlyRenewedHoldOutlivesItsTtl();
       lossIsReportedOnceAndTheUnlockStillRuns();
+      assertThat(driver.features()).isEmpty();
+      assertThat(token(acquire("a", "waits", -1))).isZero();
+      fails(driver.call(request("cancel").put("call", 1)), "unsupported", true, "cancel");
       closeEndsTheClientsCallsAndHolds();
     }
     assertThat(log).content().contains("a library's banner", "broken");
+    try (var started =
+        DriverProcess.start(DriverProcess.shell(command + " opt-in"), log, events::add)) {
+      driver = started;
+      assertThat(driver.features()).containsExactlyInAnyOrder("wait", "cancel", "manyLocks");
+      open("a", "server:1");
+      libraryWaitsForAtMostHalfTheTtl();
+      cancelledCallEndsAndKeepsNoLock();
+      onlyAcquiresThatNameAThreadShareIt(command.startsWith("node"));
+    }
+  }
+
+  private void libraryWaitsForAtMostHalfTheTtl() {
+    assertThat(token(acquire("a", "waits 0", 0))).isZero();
+    assertThat(token(acquire("a", "waits 1", 400_000))).isBetween(1L, 400_000L);
+    assertThat(token(acquire("a", "waits 2", -1))).isEqualTo(500_000);
+  }
+
+  private void cancelledCallEndsAndKeepsNoLock() {
+    Call held = granted("x");
+    for (String lock : new String[] {"blocks", "x"}) {
+      Call waiter = acquire("a", lock, -1);
+      assertThat(result(acquire("a", "x", 100))).isEqualTo("busy");
+      driver.call(request("cancel").put("call", waiter.id())).answer().join();
+      assertThat(result(waiter)).isEqualTo("cancelled");
+    }
+    for (String lock : new String[] {"blocks", "ignores"}) {
+      assertThat(result(driver.call(asking("a", lock, -1).put("cancelled", true))))
+          .isEqualTo("cancelled");
+    }
+    granted("ignores");
+    driver.call(request("cancel").put("call", held.id())).answer().join();
+    release(held).answer().join();
+  }
+
+  /** The token of these locks identifies the thread as a reentrant lock would. */
+  private void onlyAcquiresThatNameAThreadShareIt(boolean hasOneThread) {
+    List<Call> shared =
+        IntStream.range(0, 60)
+            .mapToObj(it -> driver.call(asking("a", "thread " + it, 0).put("thread", "t")))
+            .toList();
+    assertThat(shared).map(DriverKitTest::token).containsOnly(token(shared.get(0)));
+    shared.forEach(it -> release(it).answer().join());
+    Set<Long> threads = new HashSet<>();
+    for (int round = 0; round < 20; round++) {
+      Call hold = granted("thread stolen " + round);
+      threads.add(token(hold));
+      release(hold).answer().handle((done, failure) -> true).join();
+    }
+    assertThat(threads).hasSize(hasOneThread ? 1 : 20);
+  }
+
+  private static long token(Call grant) {
+    return grant.answer().join().required("token").asLong();
   }
 
   private void waiterGetsTheLockAfterItsRelease() {
@@ -145,8 +205,12 @@ class DriverKitTest {
   }
 
   private Call acquire(String client, String lock, long waitMillis) {
+    return driver.call(asking(client, lock, waitMillis));
+  }
+
+  private static ObjectNode asking(String client, String lock, long waitMillis) {
     ObjectNode acquire = request("acquire").put("client", client).put("lock", lock);
-    return driver.call(acquire.put("mode", "exclusive").put("waitMillis", waitMillis));
+    return acquire.put("mode", "exclusive").put("waitMillis", waitMillis);
   }
 
   private Call granted(String lock) {

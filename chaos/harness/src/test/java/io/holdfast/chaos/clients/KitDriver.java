@@ -17,7 +17,10 @@ final class KitDriver {
   private KitDriver() {}
 
   public static void main(String[] args) throws IOException {
-    Driver.serve("memory", KitDriver::connect);
+    Driver.serve(
+        "memory",
+        KitDriver::connect,
+        args.length == 0 ? new Driver.Option[0] : Driver.Option.values());
   }
 
   private static Driver.Locks connect(Client client) throws IOException {
@@ -38,7 +41,21 @@ final class KitDriver {
     }
     ReentrantLock lock = LOCKS.computeIfAbsent(name, unused -> new ReentrantLock());
     hold.token(Long.MAX_VALUE);
+    if (name.startsWith("waits")) {
+      hold.token(hold.waitMillis());
+    }
     switch (name) {
+      case "blocks" -> Thread.sleep(Long.MAX_VALUE);
+      case "ignores" -> {
+        if (!lock.tryLock()) {
+          return null;
+        }
+        return () -> {
+          // As a library's request does, this fails on an interrupted thread.
+          Thread.sleep(1);
+          lock.unlock();
+        };
+      }
       case "down" -> throw new Driver.Unavailable(name);
       case "lost" -> hold.lose();
       case "counted" -> hold.remainingMillis(() -> 42);
@@ -48,6 +65,9 @@ final class KitDriver {
         hold.renew(() -> name.equals("renewed") && lock.isHeldByCurrentThread());
       }
       default -> {}
+    }
+    if (name.startsWith("thread")) {
+      hold.token(Thread.currentThread().getId());
     }
     AutoCloseable unlock = name.equals("stolen") ? hold::lose : lock::unlock;
     return lock.tryLock() ? unlock : null;

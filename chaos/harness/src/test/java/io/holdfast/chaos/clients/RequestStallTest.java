@@ -5,6 +5,8 @@ import static io.holdfast.chaos.clients.Relay.Direction.TO_PEER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,5 +34,15 @@ class RequestStallTest {
     stall.end();
     stall.pass(TO_PEER, DATA);
     assertThat(stall.sawRequest()).isTrue();
+  }
+
+  @Test
+  void deliversTheHeldRequestAndLosesOnlyItsResponse() throws Exception {
+    AtomicReference<RequestStall> stall = new AtomicReference<>();
+    stall.set(new RequestStall(0, () -> stall.get().loseNextResponse()));
+
+    assertThat(stall.get().pass(TO_PEER, DATA)).isTrue();
+    assertThat(stall.get().pass(TO_CLIENT, DATA)).isFalse();
+    assertThat(stall.get().pass(TO_CLIENT, DATA)).isTrue();
   }
 }

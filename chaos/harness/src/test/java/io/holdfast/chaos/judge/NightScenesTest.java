@@ -3,11 +3,13 @@ package io.holdfast.chaos.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.driver.CallKind;
 import io.holdfast.chaos.history.UnplayedScene;
 import io.holdfast.chaos.report.Night;
 import io.holdfast.chaos.report.RunRecord;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +24,20 @@ class NightScenesTest extends WrittenRun {
 
     assertThat(skipped(unplayed, killed)).contains("scene resumed leader");
     assertThat(skipped(unplayed, played)).doesNotContain("scene resumed leader");
+  }
+
+  @Test
+  void aKindOfCallThatNoRunPlaysHidesNoOtherScene() throws IOException {
+    grants(0, 30_000);
+    UnplayedScene.ofDriverWith(Set.of()).forEach(it -> it.record(recorder));
+    RunRecord played = judged(fault("kill", 5, 9));
+    new UnplayedScene("stalled acquire", "a test").record(recorder);
+    new UnplayedScene(CallKind.DEATH.scene(), "a test").record(recorder);
+    RunRecord unplayed = judged(fault("kill", 5, 9));
+
+    assertThat(skipped(unplayed, played))
+        .contains("scene cancelled calls", "scene dying clients")
+        .doesNotContain("scene stalled acquire");
   }
 
   private static List<String> skipped(RunRecord... runs) {

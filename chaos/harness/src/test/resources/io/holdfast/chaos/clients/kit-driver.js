@@ -1,4 +1,5 @@
 // For DriverKitTest: locks in memory, whose names select their behaviour.
+const {once} = require('node:events');
 const {serve, Unavailable} = require('holdfast-driver');
 
 const held = new Set();
@@ -14,13 +15,16 @@ serve('memory', client => {
   return async (name, hold) => {
     if (name.startsWith('broken')) throw new Error(name);
     if (name === 'down') throw new Unavailable(name);
+    if (name === 'blocks' && !hold.signal.aborted) await once(hold.signal, 'abort');
+    if (name === 'blocks') throw hold.signal.reason;
     if (held.has(name)) return null;
     held.add(name);
     hold.token = 2n ** 63n - 1n;
+    if (name.startsWith('waits')) hold.token = hold.waitMillis;
     if (name === 'lost') hold.lose();
     if (name === 'counted') hold.remainingMillis = () => 42;
     if (['brief', 'renewed', 'revoked'].includes(name)) hold.ttlMillis = 150;
     if (['renewed', 'revoked'].includes(name)) hold.renew = async () => name === 'renewed';
     return async () => held.delete(name) && name !== 'stolen';
   };
-});
+}, process.argv[2] ? {wait: true, cancel: true, manyLocks: true} : undefined);

@@ -1,5 +1,6 @@
 """For DriverKitTest: locks in memory, whose names select their behaviour."""
 
+import sys
 import threading
 
 from holdfast_driver import Client, Hold, TryLock, Unavailable, Unlock, serve
@@ -14,9 +15,18 @@ def try_lock(name: str, hold: Hold) -> Unlock | None:
         raise OSError(name)
     if name == "down":
         raise Unavailable(name)
+    if name == "blocks":
+        cancelled = threading.Event()
+        hold.on_cancel(cancelled.set)
+        cancelled.wait()
+        raise InterruptedError
     if held.setdefault(name, thread) is not thread:
         return None
     hold.token = 2**63 - 1
+    if name.startswith("waits"):
+        hold.token = hold.wait_millis
+    if name.startswith("thread"):
+        hold.token = threading.get_ident()
     if name == "lost":
         hold.lose()
     if name == "counted":
@@ -25,7 +35,7 @@ def try_lock(name: str, hold: Hold) -> Unlock | None:
         hold.ttl_millis = 150
     if name in ("renewed", "revoked"):
         hold.renew = lambda: name == "renewed" and threading.current_thread() is thread
-    return lambda: held.pop(name) is threading.current_thread() and name != "stolen"
+    return lambda: held.pop(name) is threading.current_thread() and "stolen" not in name
 
 
 def connect(client: Client) -> TryLock:
@@ -37,4 +47,5 @@ def connect(client: Client) -> TryLock:
     return try_lock
 
 
-serve("memory", connect)
+opts_in = len(sys.argv) > 1
+serve("memory", connect, wait=opts_in, cancel=opts_in, many_locks=opts_in)
