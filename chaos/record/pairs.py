@@ -14,6 +14,7 @@ NODE_DRIVER = 'NODE_PATH="$NODE_PATH:lib/node_modules" node'
 NODE = {"node": "nodejs", "npm": "npm"}
 REDIS = {"redis-server": "redis-server"}
 IOREDIS = "ioredis@5.4.1"
+STUCK = "a stuck lock"
 
 
 @dataclass(frozen=True)
@@ -32,7 +33,9 @@ class Pair:
     fixed: System
     options: str
     cause: str | None
-    """The fault or mark with which the report shows two holders, or None for a miss."""
+    """The fault or mark with which the report shows two holders, STUCK, or None for a miss."""
+    fixed_is_stuck: bool = False
+    """Whether the fixed version has another bug that leaves a lock stuck."""
 
 
 def hosts(count: int, server: str, **fields: object) -> dict[str, object]:
@@ -104,12 +107,12 @@ def pgbouncer(mode: str) -> System:
     return System(f"{mode} pooling", descriptor, npm=("pg@8.13.1",), programs=programs)
 
 
-def redisson(version: str) -> System:
-    descriptor = redis(1, f"{JAVA_DRIVER} RedissonWatchdog.java")
+def redisson(version: str, driver: str = "RedissonWatchdog.java") -> System:
+    descriptor = redis(1, f"{JAVA_DRIVER} {driver}")
     return System(version, descriptor, (f"org.redisson:redisson:{version}",), programs=REDIS)
 
 
-def curator(version: str) -> System:
+def curator(version: str, driver: str = "CuratorLatch.java", zookeeper: str = "3.9.2") -> System:
     quiet = "-Dlogback.configurationFile=logback.xml"
     # A tick of 500 ms allows sessions of 1 to 10 s, and 0 any number of connections.
     server = (
@@ -120,12 +123,12 @@ def curator(version: str) -> System:
         1,
         server,
         ready={"send": "srvr", "expect": "Mode: standalone"},
-        driver=f"{JAVA_DRIVER} {quiet} CuratorLatch.java",
+        driver=f"{JAVA_DRIVER} {quiet} {driver}",
         promises=["leases"],
     )
     maven = (
         f"org.apache.curator:curator-recipes:{version}",
-        "org.apache.zookeeper:zookeeper:3.9.2",
+        f"org.apache.zookeeper:zookeeper:{zookeeper}",
         "io.dropwizard.metrics:metrics-core:4.1.12.1",
         "org.xerial.snappy:snappy-java:1.1.10.5",
     )
@@ -168,5 +171,24 @@ PAIRS = {
         curator("5.7.0"),
         "--faults kill,pause --time-limit 40s --rate 20",
         cause="revived",
+    ),
+    "curator-mutex": Pair(
+        curator("2.6.0", "CuratorMutex.java mutex", zookeeper="3.5.10"),
+        curator("2.7.0", "CuratorMutex.java mutex", zookeeper="3.5.10"),
+        CALM,
+        cause=STUCK,
+    ),
+    "curator-semaphore": Pair(
+        curator("4.0.1", "CuratorMutex.java semaphore", zookeeper="3.5.10"),
+        curator("4.1.0", "CuratorMutex.java semaphore", zookeeper="3.5.10"),
+        CALM,
+        cause=STUCK,
+        fixed_is_stuck=True,
+    ),
+    "redisson-interrupt": Pair(
+        redisson("3.16.2", "RedissonTry.java"),
+        redisson("3.16.3", "RedissonTry.java"),
+        CALM,
+        cause=STUCK,
     ),
 }
