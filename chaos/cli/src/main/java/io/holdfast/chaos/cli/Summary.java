@@ -55,7 +55,7 @@ final class Summary {
     String faults =
         Captions.count(record.faults().size(), "fault")
             + ", "
-            + record.faults().stream().filter(RunRecord.Fault::counts).count()
+            + Captions.counted(record)
             + " counted"
             + (failed == 0 ? "" : ", " + failed + " failed");
     int leaders = outcome.leaderChanges().size();

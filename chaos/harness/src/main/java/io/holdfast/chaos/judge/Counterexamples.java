@@ -9,6 +9,7 @@ import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.report.RunRecord.Call;
 import io.holdfast.chaos.report.RunRecord.Event;
 import io.holdfast.chaos.report.RunRecord.Violation;
+import io.holdfast.chaos.report.TwoHolders;
 import io.holdfast.checker.explain.Narrator;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.LockValue;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,13 +69,24 @@ final class Counterexamples {
     }
   }
 
+  /** The verdicts of the keys, beginning with those that had two holders. */
+  List<PartitionVerdict> partitions() {
+    return verdict.partitions().stream()
+        .sorted(
+            Comparator.comparing(
+                it ->
+                    !(it.evidence() instanceof Evidence.Counterexample why
+                        && TwoHolders.isTitle(why.violation().title()))))
+        .toList();
+  }
+
   List<Violation> violations(Model<?> model) {
     return violations(model, KEPT_MAX);
   }
 
   List<Violation> violations(Model<?> model, int keptMax) {
     List<Violation> violations = new ArrayList<>();
-    for (PartitionVerdict partition : verdict.partitions()) {
+    for (PartitionVerdict partition : partitions()) {
       if (partition.evidence() instanceof Evidence.Counterexample why
           && why.accused() >= 0
           && violations.size() < keptMax) {

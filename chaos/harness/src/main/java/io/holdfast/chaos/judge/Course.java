@@ -81,7 +81,8 @@ public record Course(
 
   private static Finding finding(Problem problem) {
     long millis = problem.timeNanos() > 0 ? problem.timeNanos() / 1_000_000 : -1;
-    return new Finding(problem.workload(), millis, millis, problem.peer(), problem.sentence());
+    return new Finding(
+        problem.workload(), millis, millis, problem.peer(), problem.sentence(), problem.lock());
   }
 
   private static String sentence(Finding it) {

@@ -70,6 +70,7 @@ final class Judge {
 
   private final Map<String, Judged> passed = new HashMap<>();
   private final Set<String> doubted = new HashSet<>();
+  private final UncheckedCalls unchecked = new UncheckedCalls();
 
   /** By the names of workload and model. */
   private final Map<List<String>, Model<?>> ownModels = new HashMap<>();
@@ -155,6 +156,11 @@ final class Judge {
   /** The verdict in which a key has passed; empty if it has not passed every check of it. */
   Optional<Judged> passed(String key) {
     return doubted.contains(key) ? Optional.empty() : Optional.ofNullable(passed.get(key));
+  }
+
+  /** The calls that the verdicts so far have left unchecked. */
+  UncheckedCalls unchecked() {
+    return unchecked;
   }
 
   private Judged note(History history, Judged verdict, Set<String> valid) {
@@ -248,6 +254,9 @@ final class Judge {
       Verdict verdict =
           new LinearizabilityChecker(allKeys ? options.withFailFast(false) : options)
               .check(model, history);
+      if (mustHold) {
+        unchecked.add(workload, rule, history, verdict);
+      }
       String page = "judged/" + name + ".html";
       String launcher = Boolean.getBoolean("holdfast.installed") ? "holdfast" : "./holdfast";
       // The history above comes from a builder, which has these units. Its file does not name them.
@@ -266,7 +275,7 @@ final class Judge {
           model,
           new ReportContext(name, command, facts));
       Counterexamples found = new Counterexamples(history, verdict, folder.path().resolve(file));
-      List<String> sentences = new ArrayList<>(sentences(verdict, found, story, narrator));
+      List<String> sentences = new ArrayList<>(sentences(found, story, narrator));
       long skipped =
           verdict.partitions().stream()
               .filter(
@@ -300,6 +309,9 @@ final class Judge {
               .map(PartitionVerdict::key)
               .collect(Collectors.toSet()));
     } catch (HistoryException e) {
+      if (mustHold) {
+        unchecked.addAll(workload, rule, history);
+      }
       String why = "the history cannot be checked: " + e.getMessage();
       return new Judged(
           workload, rule, mustHold, Conclusion.UNKNOWN.word(), 0, file, null, List.of(why));
@@ -328,10 +340,9 @@ final class Judge {
     return sentences;
   }
 
-  private static List<String> sentences(
-      Verdict verdict, Counterexamples found, LockStory story, Narrator narrator) {
+  private static List<String> sentences(Counterexamples found, LockStory story, Narrator narrator) {
     List<String> sentences = new ArrayList<>();
-    for (PartitionVerdict partition : verdict.partitions()) {
+    for (PartitionVerdict partition : found.partitions()) {
       if (partition.evidence() instanceof Evidence.Counterexample why) {
         String answered =
             found.peer(why.accused()).map(peer -> " Served by peer " + peer + ".").orElse("");

@@ -52,15 +52,24 @@ enum Promise {
     return capability == null ? this == EXCLUSION : capabilities.contains(capability);
   }
 
+  /** The promise that a model checks above all; {@link #OTHER} if it is no model of a lock. */
+  static Promise ofModel(String model) {
+    if (model.equals(ONCE_PER_PERIOD)) {
+      return PERIODS;
+    } else if (model.equals(HoldKind.SHARED.model())) {
+      return SHARED;
+    } else if (model.startsWith("semaphore")) {
+      return SEMAPHORES;
+    }
+    return model.endsWith("lock") || model.endsWith("mutex") ? EXCLUSION : OTHER;
+  }
+
   /** The promises that a counterexample of the checker breaks. */
   static Set<Promise> brokenBy(String model, String title, Set<Capability> capabilities) {
-    if (model.equals(ONCE_PER_PERIOD)) {
-      return EnumSet.of(PERIODS);
+    Promise ofModel = ofModel(model);
+    if (ofModel == PERIODS || ofModel == OTHER) {
+      return EnumSet.of(ofModel);
     }
-    Promise ofModel =
-        model.equals(HoldKind.SHARED.model())
-            ? SHARED
-            : model.startsWith("semaphore") ? SEMAPHORES : EXCLUSION;
     Violation violation =
         Arrays.stream(Violation.values())
             .filter(it -> it.title().equals(title))
@@ -68,10 +77,6 @@ enum Promise {
             .orElse(Violation.NOT_LINEARIZABLE);
     // Without tokens of the service, the times of the grants stand in for them.
     boolean tokens = capabilities.contains(Capability.TOKENS);
-    boolean isLock = ofModel != EXCLUSION || model.endsWith("lock") || model.endsWith("mutex");
-    if (!isLock) {
-      return EnumSet.of(OTHER);
-    }
     return switch (violation) {
       case TOKEN_REGRESSION, TOKEN_REUSE, TOKEN_GAP -> EnumSet.of(tokens ? TOKENS : ofModel);
       case STALE_READ, READ_OF_NOTHING -> EnumSet.of(READS);

@@ -24,13 +24,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes the table of promises by faults. A cell is broken if a violation of the promise involves
  * a time at which such a fault was active, and otherwise held if a {@linkplain Trials trial} across
- * one of these faults passed, to which the service {@linkplain Reactions had to react}.
+ * one of these faults passed, to which the service {@linkplain Reactions had to react}. It is not
+ * held if calls during such a fault {@linkplain UncheckedCalls went unchecked}.
  */
 final class Promises {
   private final RunRecord run;
   private final Set<Capability> capabilities;
   private final Trials trials;
   private final Reactions reactions;
+  private final UncheckedCalls unchecked;
   private final boolean isExcused;
   private final List<Breach> breaches = new ArrayList<>();
 
@@ -39,6 +41,7 @@ final class Promises {
   Promises(Check.StoredRun stored, RunRecord run, boolean isExcused) {
     this.run = run;
     this.isExcused = isExcused;
+    this.unchecked = stored.judge().unchecked();
     this.reactions = new Reactions(stored.history(), run);
     this.capabilities = stored.subject().capabilities();
     this.trials = new Trials(stored.history(), run, stored.judge()::passed);
@@ -101,7 +104,10 @@ final class Promises {
           || (promise == Promise.PERIODS && hasPeriods)
           || breaches.stream().anyMatch(it -> it.promises().contains(promise))) {
         faults.forEach(
-            fault -> cells.add(broken(promise, fault).orElseGet(() -> tried(promise, fault))));
+            fault ->
+                cells.add(
+                    broken(promise, fault)
+                        .orElseGet(() -> checked(promise, tried(promise, fault)))));
       }
     }
     return cells;
@@ -145,6 +151,37 @@ final class Promises {
                             Html.seconds(finding.atMillis() - it.stopMillis()), it.nemesis()))
             .orElse("");
     return " (at " + Html.time(finding.atMillis()) + earlier + ")";
+  }
+
+  /** A run of an earlier version keeps the cells that its record shows as held. */
+  private Cell checked(Promise promise, Cell cell) {
+    boolean wasHeld =
+        run.promises().stream()
+            .anyMatch(
+                it ->
+                    it.promise().equals(cell.promise())
+                        && it.fault().equals(cell.fault())
+                        && it.result().equals(Cell.HELD));
+    if (wasHeld || !cell.result().equals(Cell.HELD)) {
+      return cell;
+    }
+    return unchecked
+        .why(promise, time -> meets(time, cell.fault()))
+        .map(why -> cellOf(promise, cell.fault(), Trial.none(why), longestMillis(cell.fault())))
+        .orElse(cell);
+  }
+
+  /** Whether some of this time belongs to the row of the fault. */
+  private boolean meets(Span time, String name) {
+    return name.equals(Cell.NO_FAULT)
+        ? run.faults().stream()
+            .noneMatch(
+                it -> it.startMillis() <= time.fromMillis() && time.toMillis() <= it.stopMillis())
+        : run.faults().stream()
+            .anyMatch(
+                it ->
+                    it.nemesis().equals(name)
+                        && time.overlaps(new Span(it.startMillis(), it.stopMillis())));
   }
 
   private Cell tried(Promise promise, String name) {

@@ -2,6 +2,7 @@ package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.Expiry;
+import io.holdfast.chaos.judge.Vacancy.Request;
 import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Fault;
@@ -33,6 +34,9 @@ import java.util.stream.Stream;
  *
  * <p>Within the deadline, a service may be later than it says. So the time that it needs is
  * measured on the locks of crashed clients, and is the whole deadline in a run without them.
+ *
+ * <p>One call may be slow for reasons of its own. So a request must also have been refused after
+ * the lock was due, or a second client must have waited. {@code SecondClient} provides that one.
  */
 final class StuckLocks {
   /** The name of this check in reports. */
@@ -53,6 +57,9 @@ final class StuckLocks {
 
   /** The vacancies of one workload's locks, and the leases that it was granted. */
   private record Locks(List<Vacancy> vacancies, Leases leases) {}
+
+  /** A lock that seems stuck. It is a violation if more than one slow call shows it. */
+  private record Suspicion(Finding finding, boolean isProved) {}
 
   /**
    * @param ttl the ordinary one
@@ -90,9 +97,12 @@ final class StuckLocks {
                 .mapToLong(it -> it)
                 .max()
             : OptionalLong.empty();
+    List<Suspicion> suspicions =
+        all.stream().flatMap(it -> suspicions(it, calm, lateness).stream()).toList();
     List<Finding> stuck =
-        all.stream()
-            .flatMap(it -> findings(it, calm, lateness).stream())
+        suspicions.stream()
+            .filter(Suspicion::isProved)
+            .map(Suspicion::finding)
             .filter(it -> run.findings().stream().noneMatch(known -> isSame(known, it)))
             .sorted(Comparator.comparingLong(Finding::atMillis))
             .limit(FINDINGS_MAX)
@@ -101,6 +111,13 @@ final class StuckLocks {
     if (all.isEmpty() || (stuck.isEmpty() && isNamed)) {
       return Optional.empty();
     }
+    Stream<String> found =
+        stuck.isEmpty() ? Stream.of(summary(calm)) : stuck.stream().map(Finding::text);
+    Stream<String> slow =
+        suspicions.stream()
+            .filter(it -> !it.isProved())
+            .limit(FINDINGS_MAX)
+            .map(it -> it.finding().text());
     return Optional.of(
         new Judged(
             NAME,
@@ -110,7 +127,7 @@ final class StuckLocks {
             history.size(),
             "history.jsonl",
             null,
-            stuck.isEmpty() ? List.of(summary(calm)) : stuck.stream().map(Finding::text).toList(),
+            Stream.concat(found, slow).toList(),
             List.of(),
             stuck));
   }
@@ -138,7 +155,9 @@ final class StuckLocks {
     Leases leases = new Leases(ttl, expiry);
     List<Vacancy> vacancies = Vacancy.all(history, keyId, leases);
     Span lease = vacancies.get(vacancies.size() - 1).lease(ttl.toMillis());
-    return lease.toMillis() == 0 ? Optional.empty() : Optional.of(finding(lease, leases, text));
+    return lease.toMillis() == 0
+        ? Optional.empty()
+        : Optional.of(finding(lock, lease, leases, text));
   }
 
   private Locks locksOf(Workload workload) {
@@ -152,29 +171,63 @@ final class StuckLocks {
         leases);
   }
 
-  private List<Finding> findings(Locks locks, List<Span> calm, OptionalLong latenessMillis) {
+  private List<Suspicion> suspicions(Locks locks, List<Span> calm, OptionalLong latenessMillis) {
     Leases leases = locks.leases();
     long granted = leases.granted(ttl).toMillis();
     long freed = leases.freedAfter(ttl).toMillis();
     long deadline = leases.deadline().toMillis();
-    long needed =
-        latenessMillis.isPresent()
-            ? Math.max(freed, granted + latenessMillis.getAsLong()) + SLACK_MILLIS
-            : deadline;
-    List<Finding> findings = new ArrayList<>();
+    long due = Math.max(freed, granted + latenessMillis.orElse(0)) + SLACK_MILLIS;
+    long needed = latenessMillis.isPresent() ? due : deadline;
+    List<Suspicion> suspicions = new ArrayList<>();
     for (Vacancy vacancy : locks.vacancies()) {
-      List<Span> late =
-          calm.stream().flatMap(it -> vacancy.blockedIn(it, needed).stream()).toList();
+      List<Span> late = blocked(vacancy, calm, needed);
       if (total(late) > freed + CalmTimes.GAP_MILLIS_MAX + SLACK_MILLIS) {
         Span lease = vacancy.lease(ttl.toMillis());
-        long refused = late.get(late.size() - 1).toMillis();
         // The deadline counts from the beginning of a lease.
         if (vacancy.isTakenBeyond(lease.toMillis(), deadline - granted, calm)) {
-          findings.add(finding(lease, leases, sentence(vacancy.lock(), lease, refused)));
+          List<Request> inVain = vacancy.inVain(blocked(vacancy, calm, due), calm);
+          long until = late.get(late.size() - 1).toMillis();
+          suspicions.add(suspicion(vacancy, lease, leases, inVain, until));
         }
       }
     }
-    return findings;
+    return suspicions;
+  }
+
+  private static List<Span> blocked(Vacancy vacancy, List<Span> calm, long graceMillis) {
+    return calm.stream().flatMap(it -> vacancy.blockedIn(it, graceMillis).stream()).toList();
+  }
+
+  /**
+   * @param inVain the requests that did not get the lock when it was due
+   * @param untilMillis the last calm time at which one was in flight
+   */
+  private Suspicion suspicion(
+      Vacancy vacancy, Span lease, Leases leases, List<Request> inVain, long untilMillis) {
+    String lock = vacancy.lock();
+    long clients = inVain.stream().map(Request::process).distinct().count();
+    boolean isRefused = inVain.stream().anyMatch(Request::refused);
+    if (!isRefused && clients < 2) {
+      String slow =
+          ("one client still waited for lock %s at %s, when it should have been free. That is no"
+                  + " violation, because no request was refused and no other client waited")
+              .formatted(lock, Html.time(untilMillis));
+      return new Suspicion(finding(lock, lease, leases, slow), false);
+    }
+    String what =
+        isRefused ? "the lock was still refused" : clients + " clients still waited for it";
+    String when =
+        vacancy.isFirst() && lease.toMillis() == 0
+            ? "lock %s had never been granted, but %s at %s"
+                .formatted(lock, what, Html.time(untilMillis))
+            : "the last lease of lock %s ended at %s, but %s %s later"
+                .formatted(
+                    lock,
+                    Html.time(lease.toMillis()),
+                    what,
+                    Html.seconds(untilMillis - lease.toMillis()));
+    String text = when + ", while no fault was active and the service granted other locks";
+    return new Suspicion(finding(lock, lease, leases, text), true);
   }
 
   /** For each lease that expired undisturbed, by how much its lock outlasted it. */
@@ -201,18 +254,11 @@ final class StuckLocks {
     return spans.stream().mapToLong(Span::millis).sum();
   }
 
-  private static String sentence(String lock, Span lease, long refusedMillis) {
-    return ("the last lease of lock %s ended at %s, but the lock was still refused %s later, while no"
-            + " fault was active and the service granted other locks")
-        .formatted(
-            lock, Html.time(lease.toMillis()), Html.seconds(refusedMillis - lease.toMillis()));
-  }
-
   /**
    * A finding at the end of the lease. It reaches to the faults that the lease met, or else to the
    * first that began before the service had to free the lock, and to no later one.
    */
-  private Finding finding(Span lease, Leases leases, String text) {
+  private Finding finding(String lock, Span lease, Leases leases, String text) {
     long end = lease.toMillis();
     List<Fault> met =
         faults.stream()
@@ -226,6 +272,6 @@ final class StuckLocks {
             .filter(start -> met.isEmpty() && start > end && start <= due)
             .min()
             .orElse(end);
-    return new Finding(NAME, from, at, null, text);
+    return new Finding(NAME, from, at, null, text, lock);
   }
 }

@@ -37,7 +37,7 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
   record Hold(
       Span acquire, long renewedMillis, long seenMillis, long endMillis, boolean released) {}
 
-  record Request(Span time, boolean granted, boolean refused) {
+  record Request(long process, Span time, boolean granted, boolean refused) {
     /** Whether it was refused, or had to wait for its grant. */
     boolean blocked() {
       return refused || (granted && time.millis() > NOTABLE_MILLIS);
@@ -57,7 +57,8 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
       Span time = time(history, id);
       Integer own = holdOfProcess.get(history.process(id));
       if (Recorder.isGrant(function)) {
-        requests.add(new Request(time, outcome == Outcome.OK, isRefused(history, id)));
+        requests.add(
+            new Request(history.process(id), time, outcome == Outcome.OK, isRefused(history, id)));
         if (outcome == Outcome.UNKNOWN) {
           unknown.add(time);
         } else if (outcome == Outcome.OK) {
@@ -159,6 +160,14 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
         .toList();
   }
 
+  /** The requests that were sent in a calm time, and were in vain during one of these spans. */
+  List<Request> inVain(List<Span> spans, List<Span> calmTimes) {
+    return requests.stream()
+        .filter(it -> calmTimes.stream().anyMatch(calm -> isAskedIn(it, calm)))
+        .filter(it -> spans.stream().anyMatch(it.time()::overlaps))
+        .toList();
+  }
+
   /**
    * Whether the lock is shown as taken for longer than this limit after a lease's end. A refusal
    * shows all the time before it. Later waits show only their own length, since the client may just
@@ -201,13 +210,23 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
     List<Span> asked = new ArrayList<>();
     for (Request request : requests) {
       Span time = request.time();
-      if (calm.contains(time.fromMillis())
-          && (request.blocked() || time.toMillis() > calm.toMillis())) {
+      if (isAskedIn(request, calm)) {
         long to = Math.min(time.toMillis(), Math.min(calm.toMillis(), next.toMillis()));
         CalmTimes.append(asked, new Span(time.fromMillis(), to));
       }
     }
     return asked;
+  }
+
+  private static boolean isAskedIn(Request request, Span calm) {
+    Span time = request.time();
+    return calm.contains(time.fromMillis())
+        && (request.blocked() || time.toMillis() > calm.toMillis());
+  }
+
+  /** Whether the lock was never granted before it. */
+  boolean isFirst() {
+    return last.seenMillis() == 0 && last.released();
   }
 
   /**

@@ -2,8 +2,10 @@ package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Judged;
+import io.holdfast.chaos.report.TwoHolders;
 import io.holdfast.checker.verdict.Conclusion;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -14,7 +16,7 @@ final class Verdicts {
 
   /**
    * The record with its conclusion. Violations are the first reasons, since the others may follow
-   * from them.
+   * from them, and those with two holders come first.
    *
    * @param lacks why the run proves too little to be valid
    * @param doubt why its violations prove nothing
@@ -25,7 +27,8 @@ final class Verdicts {
     List<String> reasons = new ArrayList<>();
     // What a run lacks after an early stop follows from that stop.
     Optional<String> stopped = draft.fact(RunRecord.STOPPED);
-    for (Judged verdict : judged) {
+    for (Judged verdict :
+        judged.stream().sorted(Comparator.comparing(it -> !TwoHolders.areIn(it))).toList()) {
       conclusion = conclusion.and(conclusion(verdict));
       if (stopped.isEmpty() || conclusion(verdict) == Conclusion.INVALID) {
         reason(verdict).ifPresent(reasons::add);

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.report;
 
+import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -62,6 +63,24 @@ public final class Captions {
   /** For example "1 peer" or "3 peers". */
   public static String count(long number, String noun) {
     return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
+  }
+
+  /** The number of faults that count, and are of no kind that the run lists as not tested. */
+  public static long counted(RunRecord record) {
+    return record.faults().stream()
+        .filter(it -> it.error() == null && it.counts() && untestedWhy(record, it).isEmpty())
+        .count();
+  }
+
+  /**
+   * A fault may meet its hold, and yet be too short for the service to notice. Scenes stand alone.
+   */
+  static Optional<String> untestedWhy(RunRecord record, RunRecord.Fault fault) {
+    return record.notTested().stream()
+        .filter(it -> it.name().equals("fault " + fault.nemesis()))
+        .filter(it -> !ShapeCounts.SCENES.equals(fault.shape()))
+        .map(Fact::value)
+        .findFirst();
   }
 
   static String started(RunRecord record) {

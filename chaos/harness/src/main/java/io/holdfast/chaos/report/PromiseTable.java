@@ -53,12 +53,11 @@ public final class PromiseTable {
     List<String> lengths = new ArrayList<>();
     grouped(record.promises(), Cell::fault)
         .forEach(
-            (fault, cells) ->
-                cells.stream()
-                    .mapToLong(PromiseTable::millis)
-                    .filter(it -> it >= 0)
-                    .max()
-                    .ifPresent(it -> lengths.add(fault + " " + Html.seconds(it))));
+            (fault, cells) -> {
+              if (longestMillis(cells) >= 0) {
+                lengths.add(fault + " " + Html.seconds(longestMillis(cells)));
+              }
+            });
     if (!lengths.isEmpty()) {
       lines.add("longest faults: " + String.join(", ", lengths));
     }
@@ -163,6 +162,10 @@ public final class PromiseTable {
     return Objects.requireNonNullElse(cell.longestFaultMillis(), -1L);
   }
 
+  private static long longestMillis(List<Cell> cells) {
+    return cells.stream().mapToLong(PromiseTable::millis).max().orElse(-1);
+  }
+
   private static Cell linked(Cell cell, @Nullable String target) {
     return new Cell(
         cell.promise(), cell.fault(), cell.result(), cell.why(), target, cell.longestFaultMillis());
@@ -182,13 +185,19 @@ public final class PromiseTable {
     grouped(cells, Cell::fault)
         .forEach(
             (fault, own) -> {
-              List<String> row = new ArrayList<>(List.of(Html.text(fault)));
+              long longest = longestMillis(own);
+              String length =
+                  longest < 0
+                      ? ""
+                      : Html.format(
+                          " <small class=\"quiet\">up to %s</small>", Html.seconds(longest));
+              List<String> row = new ArrayList<>(List.of(Html.text(fault) + length));
               for (String promise : promises) {
                 row.add(
                     own.stream()
                         .filter(it -> it.promise().equals(promise))
                         .findFirst()
-                        .map(it -> cell(it, notes))
+                        .map(it -> cell(it, longest, notes))
                         .orElse(""));
               }
               rows.add(row);
@@ -200,7 +209,10 @@ public final class PromiseTable {
     return Html.table(columns, rows) + (list.isEmpty() ? "" : "<ol>\n" + list + "</ol>\n");
   }
 
-  private static String cell(Cell cell, List<String> notes) {
+  /**
+   * The row names its longest fault, so a promise that held only across a shorter one gets a note.
+   */
+  private static String cell(Cell cell, long rowMillis, List<String> notes) {
     String style =
         switch (cell.result()) {
           case Cell.HELD -> "valid";
@@ -209,16 +221,17 @@ public final class PromiseTable {
         };
     String word = Html.word(style, cell.result());
     String html = cell.evidence() == null ? word : Html.link(cell.evidence(), word);
-    if (!cell.result().equals(Cell.HELD)) {
-      if (!notes.contains(cell.why())) {
-        notes.add(cell.why());
+    boolean isHeld = cell.result().equals(Cell.HELD);
+    String length = Html.seconds(millis(cell));
+    if (!isHeld || (millis(cell) >= 0 && !length.equals(Html.seconds(rowMillis)))) {
+      String note =
+          isHeld
+              ? "tested only under a %s of up to %s".formatted(cell.fault(), length)
+              : cell.why();
+      if (!notes.contains(note)) {
+        notes.add(note);
       }
-      html += "<sup>" + (notes.indexOf(cell.why()) + 1) + "</sup>";
-    }
-    if (millis(cell) >= 0) {
-      String lead = cell.result().equals(Cell.HELD) ? "for up to" : "longest fault";
-      html +=
-          Html.format("<br><small class=\"quiet\">%s %s</small>", lead, Html.seconds(millis(cell)));
+      html += "<sup>" + (notes.indexOf(note) + 1) + "</sup>";
     }
     return Html.format("<span title=\"%s\">", cell.why()) + html + "</span>";
   }

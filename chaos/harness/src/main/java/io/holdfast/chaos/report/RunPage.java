@@ -53,7 +53,7 @@ public final class RunPage {
     Files.writeString(folder.report(), page, StandardCharsets.UTF_8);
   }
 
-  /** The link from a run's folder to a violation on its page, which shows only the earliest. */
+  /** The link from a run's folder to a violation on its page, which shows only the first ones. */
   public static Optional<String> linkTo(RunRecord record, Finding finding) {
     return Marker.of(record).stream()
         .filter(marker -> marker.finding().equals(finding))
@@ -69,7 +69,7 @@ public final class RunPage {
     body.append(notTested(record.notTested()));
     tiles();
     charts(history);
-    violations();
+    violations(history);
     verdicts();
     faults(new Figures(history));
     body.append(FailoverTable.section(record));
@@ -150,7 +150,7 @@ public final class RunPage {
 
   private void tiles() {
     RunRecord.Outcome outcome = record.outcome();
-    long counted = record.faults().stream().filter(it -> it.error() == null && it.counts()).count();
+    long counted = Captions.counted(record);
     long outage = Objects.requireNonNullElse(outcome.longestOutageMillis(), -1L);
     body.append("<div class=\"tiles run\">\n");
     body.append(Html.tile(Html.count(outcome.operations()), "operations"));
@@ -216,7 +216,7 @@ public final class RunPage {
     body.append(String.join("", swatches)).append("</p>\n");
   }
 
-  private void violations() {
+  private void violations(History history) {
     if (markers.isEmpty()) {
       return;
     }
@@ -245,6 +245,7 @@ public final class RunPage {
         body.append("<p>Also on this lock, and not judged by the model:</p>\n");
         list("ul", marker.marks().stream().map(RunPage::item).toList());
       }
+      body.append(LockCalls.around(marker, history));
       if (record.recordsFaults()) {
         body.append("<p class=\"quiet\">Faults during these events: ");
         body.append(Html.text(faultsDuring(marker.finding()))).append(".</p>");
@@ -285,7 +286,7 @@ public final class RunPage {
     return "At " + precisely(mark.atMillis()) + ", " + mark.description() + ".";
   }
 
-  private static String precisely(double millis) {
+  static String precisely(double millis) {
     return String.format(Locale.ROOT, "%.3f s", millis / 1000);
   }
 
@@ -362,7 +363,10 @@ public final class RunPage {
   /**
    * The gap comes from the history, since earlier versions stored it cut off at the fault's end.
    */
-  private static List<String> row(Fault fault, Figures figures) {
+  private List<String> row(Fault fault, Figures figures) {
+    Optional<String> untestedWhy =
+        Captions.untestedWhy(record, fault).filter(any -> fault.counts());
+    String note = untestedWhy.orElse(fault.note());
     String verified = Objects.requireNonNullElse(fault.verified(), "");
     return List.of(
         Html.time(fault.startMillis()),
@@ -370,8 +374,8 @@ public final class RunPage {
         Html.text(fault.nemesis() + (fault.shape() == null ? "" : ", " + fault.shape())),
         Html.text(fault.description()),
         Html.text(fault.error() == null ? verified : "failed: " + fault.error()),
-        (fault.counts() ? "yes" : "<b>no</b>")
-            + (fault.note() == null ? "" : Html.text(": " + fault.note())),
+        (fault.counts() && untestedWhy.isEmpty() ? "yes" : "<b>no</b>")
+            + (note == null ? "" : Html.text(": " + note)),
         Html.seconds(figures.gapMillis(fault.startMillis(), fault.stopMillis())),
         Html.seconds(fault.recoveryMillis()));
   }

@@ -403,9 +403,20 @@ public record RunRecord(
    * @param fromMillis the earliest event that it involves, on the run's clock; -1 if unknown
    * @param atMillis when it showed; -1 if unknown
    * @param peer the peer that it concerns, or null
+   * @param lock the lock that seemed stuck, or null; always null in records of earlier versions
    */
   public record Finding(
-      String check, long fromMillis, long atMillis, @Nullable String peer, String text) {
+      String check,
+      long fromMillis,
+      long atMillis,
+      @Nullable String peer,
+      String text,
+      @Nullable String lock) {
+    /** A finding of no particular lock. */
+    public Finding(
+        String check, long fromMillis, long atMillis, @Nullable String peer, String text) {
+      this(check, fromMillis, atMillis, peer, text, null);
+    }
 
     /** What a workload's own check found between two times. The harness names the check. */
     public static Finding between(long fromNanos, long atNanos, String text) {
@@ -425,7 +436,7 @@ public record RunRecord(
 
     /** The same, found by this check. */
     public Finding by(String name) {
-      return new Finding(name, fromMillis, atMillis, peer, text);
+      return new Finding(name, fromMillis, atMillis, peer, text, lock);
     }
   }
 

@@ -11,9 +11,9 @@ import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.plan.Draft;
 import io.holdfast.chaos.plan.FaultPlan;
 import io.holdfast.chaos.plan.FaultPlan.Planned;
-import io.holdfast.chaos.plan.OverdueLocks;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.workload.Leases;
+import io.holdfast.chaos.workload.OverdueLocks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -57,11 +56,11 @@ final class FaultDriver implements AutoCloseable {
 
   private final Episode.Stage stage;
   private final List<Thread> threads = new ArrayList<>();
-  private final List<Leases> watched = new ArrayList<>();
   private final AtomicInteger dropped = new AtomicInteger();
   private final Set<Planned> omitted = ConcurrentHashMap.newKeySet();
   private final AtomicLong round = new AtomicLong();
   private ToLongFunction<Planned> rounds = planned -> 0;
+  private boolean awaitsOverdueLocks;
   private long limitMillis = Long.MAX_VALUE;
   private Supplier<Optional<Scene>> scenes = Optional::empty;
   private Optional<Rejoining> rejoining = Optional.empty();
@@ -117,9 +116,14 @@ final class FaultDriver implements AutoCloseable {
                     + rest));
   }
 
-  /** Lets faults wait for the overdue locks of a workload. Call it before {@link #start}. */
-  void watch(Leases leases) {
-    watched.add(leases);
+  /**
+   * Shortens the waits once a lock of these workloads is stuck. Call it before {@link #start}.
+   *
+   * @param hasLeases whether faults also wait for overdue locks
+   */
+  void watch(List<Leases> workloads, boolean hasLeases) {
+    stage.gate().watch(new OverdueLocks(workloads, stage.nowMillis()), stage::say);
+    awaitsOverdueLocks = hasLeases;
   }
 
   /** Gives each fault a scene, if there is one. Call it before {@link #start}. */
@@ -172,7 +176,6 @@ final class FaultDriver implements AutoCloseable {
             byName,
             new Reservations(stage.cluster().peers(), lanes.size() > 1),
             ConcurrentHashMap.newKeySet(),
-            new OverdueLocks(List.copyOf(watched), stage.nowMillis()),
             lanes.size() > 1,
             drawn && lanes.size() > 1);
     stage.gate().startSchedule();
@@ -185,7 +188,6 @@ final class FaultDriver implements AutoCloseable {
       Map<String, Nemesis> nemeses,
       Reservations reservations,
       Set<String> begun,
-      OverdueLocks overdue,
       boolean overlapping,
       boolean mayDrop) {}
 
@@ -254,8 +256,9 @@ final class FaultDriver implements AutoCloseable {
     // A plan without shapes keeps to its times, whether it is drawn or replayed.
     if (series.get(0).shape() != null && !shared.overlapping()) {
       stage.gate().awaitRecovery(stage.halted()::get);
-      Consumer<String> announce = lock -> stage.say("waiting for the overdue lock " + lock);
-      stage.gate().awaitLocks(shared.overdue(), stage.halted()::get, announce);
+      if (awaitsOverdueLocks) {
+        stage.gate().awaitLocks(stage.halted()::get);
+      }
     }
     if (isTooLate(series.get(0))) {
       omitted.addAll(series);

@@ -2,11 +2,13 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.hold.Holds;
 import io.holdfast.chaos.nemesis.Nemesis;
-import io.holdfast.chaos.plan.OverdueLocks;
+import io.holdfast.chaos.workload.OverdueLocks;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,6 +27,9 @@ final class HoldGate {
   /** The wait while the service is {@linkplain #isStalled stalled}. */
   private static final long STALLED_MILLIS_MAX = 2_000;
 
+  /** The wait once a lock is stuck. Those of the holds may be stuck as well. */
+  private static final long STUCK_MILLIS_MAX = 10_000;
+
   private static final int TIMEOUTS_MAX = 3;
 
   private final Holds holds;
@@ -33,12 +38,34 @@ final class HoldGate {
   private final long waitMillisMax;
   private final AtomicLong postponedMillis = new AtomicLong();
   private final AtomicInteger timeouts = new AtomicInteger();
+  private final AtomicBoolean hasStuckLock = new AtomicBoolean();
+  private volatile OverdueLocks overdue;
+  private volatile Consumer<String> announce = line -> {};
 
   HoldGate(Holds holds, LongSupplier nowMillis, Recovery recovery, long waitMillisMax) {
     this.recovery = recovery;
     this.holds = holds;
     this.nowMillis = nowMillis;
     this.waitMillisMax = waitMillisMax;
+    this.overdue = new OverdueLocks(List.of(), nowMillis);
+  }
+
+  /**
+   * Watches these locks from now on.
+   *
+   * @param lines gets what the user should know of the waits
+   */
+  void watch(OverdueLocks locks, Consumer<String> lines) {
+    overdue = locks;
+    announce = lines;
+  }
+
+  private boolean isAnyLockStuck() {
+    Optional<String> lock = overdue.stuck(recovery.calmMillis());
+    if (lock.isPresent() && !hasStuckLock.getAndSet(true)) {
+      announce.accept("lock " + lock.get() + " seems stuck, so the run waits for no other");
+    }
+    return lock.isPresent();
   }
 
   /** Sets the schedule's clock to zero. */
@@ -58,21 +85,17 @@ final class HoldGate {
     }
   }
 
-  /**
-   * Waits until the overdue locks have been granted, or have had the time to prove stuck.
-   *
-   * @param onWait gets each lock that it waits for, once
-   */
-  void awaitLocks(OverdueLocks overdue, BooleanSupplier stopped, Consumer<String> onWait)
-      throws InterruptedException {
+  /** Waits until the overdue locks have been granted, or one has had the time to prove stuck. */
+  void awaitLocks(BooleanSupplier stopped) throws InterruptedException {
     long due = scheduleMillis();
     Set<String> awaited = new HashSet<>();
-    while (!stopped.getAsBoolean()) {
+    while (!stopped.getAsBoolean() && !isAnyLockStuck()) {
       Optional<String> lock = overdue.awaited(recovery.isOutage());
       if (lock.isEmpty()) {
         return;
       }
-      lock.filter(awaited::add).ifPresent(onWait);
+      lock.filter(awaited::add)
+          .ifPresent(it -> announce.accept("waiting for the overdue lock " + it));
       pause(due);
     }
   }
@@ -118,7 +141,8 @@ final class HoldGate {
           outlastsOutages && recovery.isOutage() && now - began < 2 * recovery.limitMillis();
       waited += excused ? 0 : now - polled;
       polled = now;
-      if (waited >= waitMillisMax || (waited >= STALLED_MILLIS_MAX && isStalled())) {
+      long max = isAnyLockStuck() ? Math.min(STUCK_MILLIS_MAX, waitMillisMax) : waitMillisMax;
+      if (waited >= max || (waited >= STALLED_MILLIS_MAX && isStalled())) {
         timeouts.incrementAndGet();
         return;
       }
@@ -128,12 +152,12 @@ final class HoldGate {
   }
 
   /**
-   * Whether several waits in a row timed out, or one did and the service has never granted a lock.
-   * A service that is only slow gets the full time again, because faults that did not wait would
-   * keep it from ever granting a hold.
+   * Whether several waits in a row timed out, or one did and a lock is stuck or none was ever
+   * granted. A service that is only slow gets the full time again, because faults that did not wait
+   * would keep it from ever granting a hold.
    */
   private boolean isStalled() {
-    return timeouts.get() >= (recovery.hasGrants() ? TIMEOUTS_MAX : 1);
+    return timeouts.get() >= (recovery.hasGrants() && !hasStuckLock.get() ? TIMEOUTS_MAX : 1);
   }
 
   private void pause(long dueMillis) throws InterruptedException {

@@ -14,6 +14,7 @@ import io.holdfast.chaos.judge.Suspensions;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Scope;
 import io.holdfast.chaos.nemesis.Shape;
+import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.plan.Draft;
 import io.holdfast.chaos.plan.FaultPlan;
 import io.holdfast.chaos.plan.FaultPlan.Planned;
@@ -25,6 +26,7 @@ import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.ShapeCounts;
+import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.system.SystemUnderTest.FailoverPromise;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Problems.Problem;
@@ -41,6 +43,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +75,7 @@ final class Phases {
   private long healMillis = Long.MAX_VALUE;
   private String digest = "not compared";
   private boolean isIndependent;
+  private volatile boolean hasEnded;
 
   Phases(
       RunSettings settings,
@@ -115,6 +119,7 @@ final class Phases {
         digests) {
       warmUp();
       Draft draft = plan(nemeses);
+      limitLength(draft);
       startObservers(draft.plan(), sampler);
       injectFaults(draft);
       heal();
@@ -124,6 +129,8 @@ final class Phases {
       clock.endIfStopped();
     } catch (RunClock.Stopped stopped) {
       return; // The course says why.
+    } finally {
+      hasEnded = true;
     }
     compareReplicas(digests);
   }
@@ -133,7 +140,7 @@ final class Phases {
       var unused = clients.breach().thenAccept(how -> stop(how, Optional.empty()));
     }
     recovery.exits().follow(cluster, recovery::demand);
-    workloads.start(driver::watch);
+    driver.watch(workloads.start(), environment.capabilities().contains(Capability.LEASES));
   }
 
   private void warmUp() throws InterruptedException {
@@ -148,22 +155,62 @@ final class Phases {
       clock.say(withoutGrant(recorder.failures()));
     }
     clock.waitFor(isOver);
+    stopIfNeverGranted();
+    clock.endIfStopped();
+    // A read may have ended the warm-up.
+    at(WARM_UP_MILLIS_MAX, this::stopIfNeverGranted);
     String what = recorder.lastTrafficMillis() < 0 ? "no grant yet" : "first grant";
     clock.say(what + "; the time limit starts");
     recorder.mark("harness", "phase", "faults");
   }
 
-  /** Usually the driver is at fault, and the run would take minutes to say so. */
+  private void stopIfNeverGranted() {
+    if (clock.nowMillis() >= WARM_UP_MILLIS_MAX
+        && recorder.usesLocks()
+        && recorder.counts().lastGrantNanos() == 0) {
+      stop(neverGranted(recorder.failures()), Optional.empty());
+    }
+  }
+
+  /** Runs a task at this time of the run's clock, unless the phases have ended. */
+  private void at(long millis, Runnable task) {
+    environment.after(
+        TimeUnit.MILLISECONDS.toNanos(millis - clock.nowMillis()),
+        () -> {
+          if (!hasEnded) {
+            task.run();
+          }
+        });
+  }
+
+  /** Usually the driver is at fault, and the run would take a minute to say so. */
   static String withoutGrant(List<Recorder.Failed> failures) {
+    return "no lock was granted so far; " + cause(failures);
+  }
+
+  static String neverGranted(List<Recorder.Failed> failures) {
+    return "no lock was granted in %d s; %s".formatted(WARM_UP_MILLIS_MAX / 1_000, cause(failures));
+  }
+
+  private static String cause(List<Recorder.Failed> failures) {
     return failures.stream()
         .filter(it -> !it.message().isEmpty())
         .findFirst()
-        .map(
-            it ->
-                "no lock was granted so far; calls ended with " + it.error() + ": " + it.message())
-        .orElse(
-            "no lock was granted so far, and no call gave a reason; if that lasts, check what the"
-                + " driver returns for a free lock");
+        .map(it -> "calls ended with " + it.error() + ": " + it.message())
+        .orElse("no call gave a reason, so check what the driver returns for a free lock");
+  }
+
+  /** Follows the first grant, because the waits depend on the leases that the service grants. */
+  private void limitLength(Draft draft) {
+    RunLength length =
+        RunLength.of(
+            draft,
+            clock.nowMillis() + settings.timeLimit().toMillis(),
+            Math.max(FaultDriver.RECOVERY_MILLIS_MAX, workloads.leaseDeadline().toMillis()),
+            Outlasting.millis(settings).orElse(0L),
+            recovery.limitMillis() + workloads.finishMillisMax());
+    clock.say(length.notice());
+    at(length.stopMillis(), () -> stop(length.stoppedWhy(), Optional.empty()));
   }
 
   /** Follows the warm-up, because some peers talk to each other only when they have clients. */
@@ -316,7 +363,7 @@ final class Phases {
     var detection =
         new RunRecord.Detection(
             isIndependent || settings.peers() == 1,
-            settings.system().failsOverAfter().map(Duration::toMillis).orElse(null));
+            failureTimeout().map(Duration::toMillis).orElse(null));
     return new Course(
         settings,
         new RunRecord.Setup(
@@ -334,6 +381,13 @@ final class Phases {
             .toList(),
         findings,
         stop == null ? problems.all() : stop.earlier());
+  }
+
+  private Optional<Duration> failureTimeout() {
+    SystemUnderTest system = settings.system();
+    return system
+        .failsOverAfter()
+        .or(() -> system.failureTimeout(cluster, Testbed.keys(settings.peerSettings())));
   }
 
   /** A user's cluster may have a state so large that each digest would stall it. */

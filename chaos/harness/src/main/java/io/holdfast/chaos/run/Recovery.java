@@ -79,6 +79,7 @@ final class Recovery {
   private long epoch;
 
   private long faultEndMillis = NEVER;
+  private long outageMillis;
   private long readyFromMillis;
   private long grantsFromMillis = NEVER;
 
@@ -193,6 +194,13 @@ final class Recovery {
         && (last < faultEndMillis || nowMillis.getAsLong() - last > OUTAGE_MILLIS);
   }
 
+  /** For how long no fault has been active, and no outage has been seen. */
+  synchronized long calmMillis() {
+    return activeFaults > 0 || isOutage()
+        ? 0
+        : nowMillis.getAsLong() - Math.max(faultEndMillis, outageMillis);
+  }
+
   synchronized boolean isReady() {
     return unready.isEmpty();
   }
@@ -234,6 +242,9 @@ final class Recovery {
         return Optional.empty();
       }
       forgetRemainsIfRecovered();
+      if (isOutage()) {
+        outageMillis = nowMillis.getAsLong();
+      }
       long last = grants.lastMillis();
       if (last >= 0
           && nowMillis.getAsLong() - Math.max(last, faultEndMillis) > PROBE_AFTER_MILLIS) {

@@ -8,6 +8,7 @@ import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.workload.Leases;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Problems.Problem;
+import io.holdfast.chaos.workload.SecondClient;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext;
 import io.holdfast.pages.Html;
@@ -18,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -63,11 +63,9 @@ final class RunningWorkloads {
   }
 
   /**
-   * Starts the clients of every workload.
-   *
-   * @param watch gets the leases of the workloads whose overdue locks postpone faults
+   * Starts the clients of every workload, and returns the leases of those that record every hold.
    */
-  void start(Consumer<Leases> watch) throws InterruptedException {
+  List<Leases> start() throws InterruptedException {
     if (settings.driver() instanceof ClientProcesses clients) {
       clients.selectCallKinds(settings.faults());
       // The user cannot change the driver of a built-in system.
@@ -75,17 +73,27 @@ final class RunningWorkloads {
         UnplayedScene.ofDriverWith(clients.callKinds()).forEach(it -> it.record(recorder));
       }
     }
+    List<Leases> complete = new ArrayList<>();
     for (Workload workload : settings.workloads()) {
       Leases own = newLeases();
       leases.add(own);
-      if (workload.recordsEveryHold() && environment.capabilities().contains(Capability.LEASES)) {
-        watch.accept(own);
-      }
       WorkloadContext context =
           new WorkloadContext(
               environment, recorder, settings.load(), workload.prefix(), problems, own);
       running.add(environment.inside(() -> workload.start(context)));
+      if (workload.recordsEveryHold()) {
+        complete.add(own);
+        if (context.has(Capability.LEASES)) {
+          running.add(environment.inside(() -> SecondClient.start(context)));
+        }
+      }
     }
+    return complete;
+  }
+
+  /** The longest time for the final reads, by the leases granted so far. */
+  long finishMillisMax() {
+    return FINISH_MILLIS_MAX + PHASE_DEADLINES_MAX * leaseDeadline().toMillis();
   }
 
   /** Drains the clients, and then makes the final reads. */

@@ -49,7 +49,7 @@ final class SceneDirector {
   private static final long ARRIVAL_MILLIS = 30;
 
   /** While no played scene has been answered, this many are tried even if the time is up. */
-  private static final int TRIES_MAX = 3;
+  static final int TRIES_MAX = 3;
 
   /** For a resumed leader to answer before it hears of its successor. A correct one never does. */
   private static final long CUT_OFF_MILLIS_MAX = 1_000;

@@ -97,6 +97,18 @@ public interface SystemUnderTest {
     return Optional.empty();
   }
 
+  /**
+   * How long the peers of this cluster take to give up a silent one, if ordinary faults outlast
+   * that. It decides which partitions and pauses test the service, as {@link #failsOverAfter} does,
+   * but adds no fault to a run. Called once for each run.
+   *
+   * @param settings those of {@code --peer-set}
+   */
+  default Optional<Duration> failureTimeout(
+      ClusterUnderTest cluster, Map<String, String> settings) {
+    return Optional.empty();
+  }
+
   /** False if {@link #status} is always empty. */
   default boolean reportsRoles() {
     return true;

@@ -143,6 +143,7 @@ public final class Caller {
         .acquire(sent, result -> markLateRelease(asking, wish.lock(), result))
         .handle(
             (hold, failure) -> {
+              context.leases().refusals().answered(wish.lock());
               if (failure != null) {
                 end(open, failure, wish);
                 return Optional.empty();

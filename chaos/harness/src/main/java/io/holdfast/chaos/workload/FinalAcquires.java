@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * After the healing a new client must get every lock within {@link Leases#deadline} (liveness).
- * That time begins again whenever the service stalls, up to a limit.
+ * That time begins again whenever the service stalls, up to a limit. If its last call gets no
+ * answer, a second client must fail too. One such lock makes a run invalid, so no wait for another
+ * begins afterwards.
  */
 public final class FinalAcquires {
   private static final long PAUSE_NANOS = 100_000_000;
@@ -31,9 +34,15 @@ public final class FinalAcquires {
   public CompletableFuture<Void> all(Caller caller, List<String> locks) {
     CompletableFuture<Void> chain = CompletableFuture.completedFuture(null);
     for (String lock : locks) {
-      chain = chain.thenCompose(done -> one(caller, lock));
+      chain =
+          chain.thenCompose(
+              done -> isAnyStuck() ? CompletableFuture.completedFuture(null) : one(caller, lock));
     }
     return chain;
+  }
+
+  private boolean isAnyStuck() {
+    return context.problems().all().stream().anyMatch(it -> it.lock() != null);
   }
 
   private CompletableFuture<Void> one(Caller caller, String lock) {
@@ -45,16 +54,23 @@ public final class FinalAcquires {
   }
 
   /**
-   * Acquires a lock and passes it to {@code use}, or records a problem.
+   * Acquires a lock and passes it to {@code use}, or records a problem. Neither happens if only a
+   * second client gets the lock.
    *
    * @param ttl that its earlier holders asked for
    */
   public CompletableFuture<Void> with(
       Caller caller, String lock, Duration ttl, Function<Held, CompletableFuture<Void>> use) {
-    Wait wait = new Wait(caller, lock, context.leases().deadline(ttl).toNanos());
-    return wait.ask()
-        .whenComplete((held, failure) -> wait.steadiness.stop())
-        .thenCompose(held -> held.map(use).orElseGet(wait::report));
+    long deadlineNanos = context.leases().deadline(ttl).toNanos();
+    Wait wait = new Wait(caller, lock, deadlineNanos);
+    return wait.run(use, () -> wait.isUnanswered ? askAfresh(lock, deadlineNanos) : wait.report());
+  }
+
+  /** The unanswered call may have left a hold, so this client gets the whole deadline too. */
+  private CompletableFuture<Void> askAfresh(String lock, long deadlineNanos) {
+    Caller second = new Caller(context, context.newDriver("second", context.load().sessionTtl()));
+    Wait wait = new Wait(second, lock, deadlineNanos);
+    return wait.run(second::giveBack, wait::report).thenCompose(done -> second.driver().close());
   }
 
   /** The wait for one lock. */
@@ -64,11 +80,19 @@ public final class FinalAcquires {
     private final long deadlineNanos;
     private final long beganNanos = context.environment().nowNanos();
     private final Steadiness steadiness = new Steadiness(context);
+    private boolean isUnanswered;
 
     Wait(Caller caller, String lock, long deadlineNanos) {
       this.caller = caller;
       this.lock = lock;
       this.deadlineNanos = deadlineNanos;
+    }
+
+    CompletableFuture<Void> run(
+        Function<Held, CompletableFuture<Void>> use, Supplier<CompletableFuture<Void>> otherwise) {
+      return ask()
+          .whenComplete((held, failure) -> steadiness.stop())
+          .thenCompose(held -> held.map(use).orElseGet(otherwise));
     }
 
     /**
@@ -82,8 +106,10 @@ public final class FinalAcquires {
       if (leftNanos <= 0) {
         return CompletableFuture.completedFuture(Optional.empty());
       }
+      long unknown = caller.unknown();
       return caller
           .acquire(LockRequest.exclusive(lock, caller.owner(), Duration.ofNanos(leftNanos)))
+          .whenComplete((held, failure) -> isUnanswered = caller.unknown() > unknown)
           .thenCompose(
               held ->
                   held.isPresent()

@@ -70,6 +70,10 @@ public final class Leases {
     return refusals.longerThan(2 * freedAfter(ordinaryTtl).toNanos(), nowNanos);
   }
 
+  Duration freedAfter() {
+    return freedAfter(ordinaryTtl);
+  }
+
   Refusals refusals() {
     return refusals;
   }

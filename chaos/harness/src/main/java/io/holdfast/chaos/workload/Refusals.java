@@ -20,12 +20,20 @@ final class Refusals {
     }
   }
 
+  /** The acquires of one lock that are in flight, and when the last of them began. */
+  private record Pending(int calls, long lastNanos) {}
+
   private final Map<String, Asking> locks = new HashMap<>();
+  private final Map<String, Pending> pending = new HashMap<>();
 
   /** Nobody may ever ask for the overdue lock, so the map is also swept when it has doubled. */
   private int sweepSize = SWEEP_SIZE_MIN;
 
   synchronized void asked(String lock, long nowNanos, long timeoutNanos) {
+    pending.merge(
+        lock,
+        new Pending(1, nowNanos),
+        (earlier, next) -> new Pending(earlier.calls() + 1, nowNanos));
     locks.merge(
         lock,
         new Asking(nowNanos, nowNanos + timeoutNanos),
@@ -36,6 +44,20 @@ final class Refusals {
     if (locks.size() >= sweepSize) {
       sweep(nowNanos);
     }
+  }
+
+  /** An acquire has ended, with any outcome. */
+  synchronized void answered(String lock) {
+    pending.computeIfPresent(
+        lock, (name, it) -> it.calls() == 1 ? null : new Pending(it.calls() - 1, it.lastNanos()));
+  }
+
+  /** A lock that a client waits for, although no acquire of it has begun for this long. */
+  synchronized Optional<String> silentFor(long nanos, long nowNanos) {
+    return pending.entrySet().stream()
+        .filter(it -> nowNanos - it.getValue().lastNanos() > nanos)
+        .min(Comparator.comparingLong(it -> it.getValue().lastNanos()))
+        .map(Map.Entry::getKey);
   }
 
   synchronized void held(String lock) {

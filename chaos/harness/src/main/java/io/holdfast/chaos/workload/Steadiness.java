@@ -21,6 +21,7 @@ final class Steadiness {
   private long sinceNanos;
   private long askedNanos = Long.MAX_VALUE;
   private boolean stopped;
+  private boolean hasFailed;
 
   /** Begins to watch. */
   Steadiness(WorkloadContext context) {
@@ -50,14 +51,15 @@ final class Steadiness {
       return;
     }
     askedNanos = now();
-    // A failed request may have left a hold of the last name.
-    String lock = context.prefix() + "probe." + sinceNanos;
+    // A failed request may have left a hold, or have met a lock that no release frees.
+    String lock = context.prefix() + "probe." + (hasFailed ? askedNanos : sinceNanos);
     CompletableFuture<Void> unused =
         driver
             .acquire(LockRequest.exclusive(lock, "probe", PROMPT))
             .thenCompose(hold -> hold.orElseThrow().release())
             .handle(
                 (released, failure) -> {
+                  hasFailed |= failure != null;
                   sinceNanos = failure == null ? sinceNanos() : now();
                   askedNanos = Long.MAX_VALUE;
                   context.environment().after(PAUSE_NANOS, () -> ask(driver));

@@ -9,7 +9,6 @@ import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.plan.FaultPlan;
-import io.holdfast.chaos.plan.OverdueLocks;
 import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.plan.ShapedPlan;
 import io.holdfast.chaos.report.RunFolder;
@@ -17,7 +16,9 @@ import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Cell;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.workload.Leases;
+import io.holdfast.chaos.workload.OverdueLocks;
 import io.holdfast.chaos.workload.Problems;
+import io.holdfast.chaos.workload.SecondClient;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
@@ -95,6 +96,8 @@ class LeaseRulesTest {
     behaveLikeConsul();
     service.frees = ttl -> 2 * ttl + 60 * SECOND;
     start("{\"ttls\": 2, \"seconds\": 60}", "fenced-lock,session-expiry");
+    service.runUntil(() -> service.isHeld("fenced-lock/0.0"));
+    fault("kill", () -> service.outage(SECOND));
     service.pass(100 * SECOND);
     assertThat(finish().reasons()).isEmpty();
     assertThat(Assessment.again(new RunFolder(root)).reasons()).isEmpty();
@@ -198,6 +201,53 @@ class LeaseRulesTest {
   }
 
   @Test
+  void onceOneLockIsStuckNeitherFaultsNorTheEndWaitForOthers() throws IOException {
+    service.frees = ttl -> 3_000 * SECOND;
+    start("{}", ALL);
+    OverdueLocks overdue = new OverdueLocks(watched, this::millis);
+    service.runUntil(() -> overdue.stuck(calmMillis()).isPresent());
+
+    assertThat(millis()).isBetween(30_000L, 35_000L);
+    assertThat(overdue.awaited(false)).isEmpty();
+    RunRecord run = finish();
+    assertThat(run.problems()).hasSize(1);
+    assertThat(run.reasons().get(0)).startsWith("lease-expiry is invalid");
+  }
+
+  /** Its only client hangs in a call, so only a second one can show the state of the lock. */
+  @ParameterizedTest
+  @CsvSource({"false, valid", "true, invalid"})
+  void secondClientAsksForALockWhoseClientIsSilent(boolean isStuck, String conclusion)
+      throws IOException {
+    start("{}", "fenced-lock,session-expiry");
+    // The first acquire is that of the victim, and the second that of its heir.
+    service.runUntil(() -> history.toString().contains("session-expiry/0"));
+    service.hangsOnce = "session-expiry/0";
+    service.runUntil(() -> service.hangsOnce.isEmpty());
+    service.loseTimers(lock -> isStuck && lock.equals("session-expiry/0"));
+    service.pass(50 * SECOND);
+    fault("kill", () -> service.outage(SECOND));
+
+    RunRecord run = finish();
+
+    assertThat(run.conclusion()).as("%s", run.reasons()).isEqualTo(conclusion);
+    assertThat(run.judged())
+        .flatMap(RunRecord.Judged::sentences)
+        .noneMatch(it -> it.startsWith("one client"));
+  }
+
+  @Test
+  void finalAcquireWithoutAnAnswerIsRepeatedByASecondClient() throws IOException {
+    start("{}", "fenced-lock");
+    service.pass(5 * SECOND);
+    await(Workload.Running::drain);
+    service.hangsOnce = "fenced-lock/0.0";
+
+    assertThat(finish().reasons()).isEmpty();
+    assertThat(service.hangsOnce).isEmpty();
+  }
+
+  @Test
   void overdueLockPostponesNoFaultDuringAnOutage() throws IOException {
     service.frees = ttl -> ttl + 12 * SECOND;
     start("{}", ALL);
@@ -232,7 +282,9 @@ class LeaseRulesTest {
       }
       for (FaultPlan.Planned planned : series) {
         service.pass((planned.atMillis() - endMillis) * MILLISECOND);
-        while (!planned.follows() && overdue.awaited(false).isPresent()) {
+        while (!planned.follows()
+            && overdue.stuck(calmMillis()).isEmpty()
+            && overdue.awaited(false).isPresent()) {
           service.pass(20 * MILLISECOND);
           postponedMillis += 20;
         }
@@ -430,9 +482,12 @@ class LeaseRulesTest {
     for (Workload workload : workloads) {
       Leases leases = new Leases(LOAD.sessionTtl(), system.expiry());
       watched.add(leases);
-      running.add(
-          workload.start(
-              new WorkloadContext(service, recorder, LOAD, workload.prefix(), problems, leases)));
+      var context =
+          new WorkloadContext(service, recorder, LOAD, workload.prefix(), problems, leases);
+      running.add(workload.start(context));
+      if (workload.recordsEveryHold() && context.has(Capability.LEASES)) {
+        running.add(SecondClient.start(context));
+      }
     }
   }
 
@@ -474,6 +529,10 @@ class LeaseRulesTest {
       service.runUntil(end::isDone);
       end.join();
     }
+  }
+
+  private long calmMillis() {
+    return millis() - faults.stream().mapToLong(RunRecord.Fault::stopMillis).max().orElse(0);
   }
 
   private long millis() {

@@ -96,6 +96,56 @@ class PromisesTest extends WrittenRun {
   }
 
   @Test
+  void noPromiseHeldWhileCallsThatCouldBreakItWentUnchecked() throws IOException {
+    grants(0, 1_000);
+    hold("1", 4, 120);
+    answer("1", 10);
+    token--;
+    grants(10_500, 10_600);
+    token = 0;
+    grants(10_600, 11_000);
+    token = 1_000;
+    hold("2", 11, 120);
+    grants(13_000, 14_000);
+    answer("2", 20);
+
+    RunRecord run = judged(around("pause", "1", 5, 9), around("kill", "2", 12, 19));
+
+    assertThat(cell(run, "exclusion", "pause")).startsWith("held");
+    assertThat(cell(run, "exclusion", "kill"))
+        .startsWith("not tested: calls of fenced-lock went unchecked");
+    assertThat(Assessment.again(new RunFolder(root)).promises()).isEqualTo(run.promises());
+  }
+
+  @Test
+  void twoHoldersComeFirstWithEveryCallOnTheirLock() throws IOException {
+    String lock = "fault-holds/1.1/held";
+    recorder.invoke(1, "tryAcquire", LOCK, null).fail();
+    grants(100, 1_000);
+    hold("1", 4, 120);
+    for (int at = 5_000; at < 9_000; at += 10) {
+      millis.set(at);
+      recorder.invoke(4, "acquire", lock, null).fail(at == 7_000 ? "cancelled" : "NotInTime");
+    }
+    millis.set(10_000);
+    recorder.invoke(3, "tryAcquire", lock, null).ok(Value.lease(++token, 3_000));
+
+    RunRecord run = judged(around("kill", "1", 5, 9));
+
+    assertThat(run.reasons().get(0)).contains("grant before expiry");
+    assertThat(run.reasons().get(1)).contains("busy while free");
+    assertThat(root.resolve("report.html"))
+        .content()
+        .containsSubsequence(
+            "1. " + lock,
+            "<b>granted",
+            "more refusals",
+            "failed: cancelled",
+            "<b>granted",
+            "2. " + LOCK);
+  }
+
+  @Test
   void earlyGrantShowsUntilWhenTheLeaseWasClaimed() throws IOException {
     hold("1", 4, 120);
     millis.set(10_000);

@@ -52,7 +52,9 @@ class ReactionsTest extends WrittenRun {
     assertThat(heldUnder(run())).containsExactly("pause 9000");
     assertThat(root.resolve("report.html"))
         .content()
-        .contains("for up to 9.0 s", "longest fault 4.0 s");
+        .containsOnlyOnce("up to 9.0 s")
+        .containsOnlyOnce("up to 4.0 s")
+        .contains("1 of 2", "<b>no</b>: it was not a quarter longer");
   }
 
   @Test

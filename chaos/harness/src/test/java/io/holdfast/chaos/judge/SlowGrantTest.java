@@ -23,7 +23,7 @@ class SlowGrantTest extends WrittenRun {
   }
 
   @ParameterizedTest
-  @CsvSource({"50, false, valid", "50, true, invalid", "4, false, invalid"})
+  @CsvSource({"50, false, valid", "50, true, invalid", "4, false, valid"})
   void aWaitThatEndsInAGrantShowsOnlyItsOwnLength(
       long askedSeconds, boolean isRefused, String verdict) throws IOException {
     grants(0, askedSeconds * 1_000);
@@ -87,6 +87,53 @@ class SlowGrantTest extends WrittenRun {
     grants(33_000, 60_000);
 
     assertThat(verdictAfter(second, fault("partition", 30, 32))).isEqualTo("invalid");
+  }
+
+  @Test
+  void oneSlowCallIsListedWithoutAVerdictEvenAfterARefusalThatWasRight() throws IOException {
+    grants(0, 2_000);
+    ask(4).fail("NotInTime");
+    OpenOperation slow = ask(3);
+    grants(2_000, 60_000);
+
+    assertThat(verdictAfter(slow)).isEqualTo("valid");
+    assertThat(root.resolve("report.html")).content().contains("one client still waited for lock");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, the lock was still refused", "false, 2 clients still waited for it"})
+  void aSecondClientThatAsksInVainProvesItStuck(boolean isRefused, String reason)
+      throws IOException {
+    grants(0, 4_000);
+    OpenOperation slow = ask(3);
+    grants(4_000, 30_000);
+    OpenOperation second = ask(4);
+    if (isRefused) {
+      second.fail("NotInTime");
+    }
+    grants(30_000, 60_000);
+
+    assertThat(verdictAfter(slow)).isEqualTo("invalid");
+    assertThat(root.resolve("report.html")).content().contains(reason);
+  }
+
+  @Test
+  void reportOfAStuckLockListsTheCallThatGaveUp() throws IOException {
+    millis.set(3_500);
+    ask(7).fail("cancelled");
+    for (long at = 4_000; at < 60_000; at += 1_000) {
+      grants(at, at + 1_000);
+      ask(4).fail("NotInTime");
+    }
+
+    assertThat(verdictAfter(ask(3))).isEqualTo("invalid");
+    assertThat(root.resolve("report.html"))
+        .content()
+        .containsSubsequence(
+            "All calls on " + CRASHED,
+            "granted, with a lease until 3.000 s",
+            "failed: cancelled",
+            "gave up at its timeout");
   }
 
   private OpenOperation ask(int process) {

@@ -58,6 +58,9 @@ final class VirtualService implements Environment {
   /** A defect: whether a lease whose timer was lost stays without one after an outage. */
   boolean keepsTimersLost;
 
+  /** The next acquire of this lock gets no answer for a minute, and never reaches the service. */
+  String hangsOnce = "";
+
   private record Task(long atNanos, long number, Runnable work) {}
 
   private final PriorityQueue<Task> tasks =
@@ -184,6 +187,10 @@ final class VirtualService implements Environment {
 
     @Override
     public CompletableFuture<Optional<Hold>> acquire(LockRequest request) {
+      if (request.lock().equals(hangsOnce)) {
+        hangsOnce = "";
+        return later(60 * SECOND).thenCompose(over -> unknown());
+      }
       return poll(request.lock(), now + request.timeout().toNanos(), LATENCY_NANOS);
     }
 

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +92,17 @@ class BrokenDriverTest {
     assertThat(record.conclusion()).isEqualTo("invalid");
     assertThat(record.reasons().get(0)).contains("token regression");
     assertThat(record.reasons()).last().asString().contains("exited with code 7");
+  }
+
+  @Test
+  @Tag("slow")
+  void aRunWithoutAGrantStopsAfterAMinuteAndNamesTheError() throws Exception {
+    RunRecord record =
+        run(
+            "sleep 0.1; say '\"ok\":false,\"error\":\"unavailable\",\"definite\":true,\"message\":\"no route\"'");
+    assertThat(record.conclusion()).isEqualTo("unknown");
+    assertThat(record.reasons())
+        .containsExactly("no lock was granted in 60 s; calls ended with unavailable: no route");
   }
 
   private RunFolder folder() {

@@ -2,8 +2,13 @@ package io.holdfast.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.chaos.driver.Expiry;
 import io.holdfast.chaos.hold.Holds;
 import io.holdfast.chaos.nemesis.Scope;
+import io.holdfast.chaos.workload.Leases;
+import io.holdfast.chaos.workload.Overdue;
+import io.holdfast.chaos.workload.OverdueLocks;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +20,8 @@ class HoldGateTest {
 
   private final FakeGrants grants = new FakeGrants(() -> nowMillis);
   private final Recovery recovery = grants.recovery(new FakeCluster(3));
+  private final Leases leases = new Leases(Duration.ofSeconds(3), Expiry.PROMPT);
+  private final List<String> lines = new ArrayList<>();
 
   @Test
   void serviceThatNeverGrantedIsWaitedForOnlyOnce() throws InterruptedException {
@@ -39,8 +46,18 @@ class HoldGateTest {
     assertThat(nowMillis).isGreaterThan(recovery.limitMillis());
   }
 
+  @Test
+  void onceALockIsStuckNoFaultWaitsForLong() throws InterruptedException {
+    grants.lastMillis = 0;
+    Overdue.ask(leases, "a", 0, Duration.ofHours(1));
+
+    assertThat(waitsSeconds()).containsExactly(40L, 20L, 20L, 20L);
+    assertThat(lines).containsExactly("lock a seems stuck, so the run waits for no other");
+  }
+
   private List<Long> waitsSeconds() throws InterruptedException {
     HoldGate gate = new HoldGate(new Unsettled(), () -> nowMillis, recovery, 60_000);
+    gate.watch(new OverdueLocks(List.of(leases), () -> nowMillis), lines::add);
     List<Long> waits = new ArrayList<>();
     while (waits.size() < 4) {
       long began = nowMillis;

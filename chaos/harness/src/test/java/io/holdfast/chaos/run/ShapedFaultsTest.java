@@ -74,7 +74,7 @@ class ShapedFaultsTest {
                 this::now,
                 Progress.to(this::hear),
                 FaultDriver.RECOVERY_MILLIS_MAX)) {
-      driver.watch(leases);
+      driver.watch(List.of(leases), true);
       FaultPlan plan = new FaultPlan(List.of(faults));
       driver.limit(new Draft(plan, roundsMillis), limitMillis);
       driver.start(plan, CommonNemeses.all(), false);

@@ -21,6 +21,7 @@ import io.holdfast.server.config.ConfigKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -102,6 +103,17 @@ public final class Holdfast implements SystemUnderTest {
   @Override
   public boolean withstandsClockFaults() {
     return true;
+  }
+
+  @Override
+  public Optional<Duration> failureTimeout(ClusterUnderTest cluster, Map<String, String> settings) {
+    ConfigKey<Integer> key = ConfigKeys.RAFT_ELECTION_TIMEOUT_MAX_MILLIS;
+    return cluster instanceof HoldfastCluster own
+        ? own.configured(key.name())
+            .or(key::defaultText)
+            .map(Long::parseLong)
+            .map(Duration::ofMillis)
+        : Optional.empty();
   }
 
   /** As in docs/guarantees.md, "When one peer fails". */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.etcd.jetcd.Client;
+import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.containers.Images;
@@ -17,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.logging.Level;
@@ -55,6 +57,13 @@ public final class Etcd implements SystemUnderTest {
   @Override
   public int clientPort() {
     return CLIENT_PORT;
+  }
+
+  /** A follower campaigns after one to two election timeouts. */
+  @Override
+  public Optional<Duration> failureTimeout(ClusterUnderTest cluster, Map<String, String> settings) {
+    long millis = Long.parseLong(settings.getOrDefault("election-timeout", "1000"));
+    return Optional.of(Duration.ofMillis(2 * millis));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.holdfast.chaos.rivals.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.containers.Images;
@@ -13,6 +14,7 @@ import java.io.InputStreamReader;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +30,7 @@ import org.redisson.Redisson;
 public class Redis implements SystemUnderTest {
   private static final int SERVER_PORT = 6379;
   private static final int SENTINEL_PORT = 26379;
+  private static final long DOWN_AFTER_MILLIS = 1_000;
   private static final int PROBE_MILLIS = 500;
 
   /** Both programs keep their role in their configuration file, so a restart must not reset it. */
@@ -77,6 +80,12 @@ public class Redis implements SystemUnderTest {
     return SENTINEL_PORT;
   }
 
+  /** A Sentinel pings once a second, and gives up a server that long after a ping. */
+  @Override
+  public Optional<Duration> failureTimeout(ClusterUnderTest cluster, Map<String, String> settings) {
+    return Optional.of(Duration.ofMillis(2 * DOWN_AFTER_MILLIS));
+  }
+
   /** The Sentinels name the servers by their own addresses. */
   @Override
   public boolean needsOtherPorts() {
@@ -106,7 +115,7 @@ public class Redis implements SystemUnderTest {
     List<String> hosts = peer.hosts();
     List<String> lines = new ArrayList<>();
     lines.add("monitor %s " + hosts.get(0) + " " + SERVER_PORT + " " + (hosts.size() / 2 + 1));
-    lines.add("down-after-milliseconds %s 1000");
+    lines.add("down-after-milliseconds %s " + DOWN_AFTER_MILLIS);
     lines.add("failover-timeout %s 3000");
     // A Sentinel would otherwise take up to 10 s to discover the replicas.
     hosts.stream().skip(1).forEach(it -> lines.add("known-replica %s " + it + " " + SERVER_PORT));

@@ -2,6 +2,7 @@ package io.holdfast.chaos.rivals.zookeeper;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.containers.Images;
@@ -12,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,8 @@ import org.apache.zookeeper.Version;
  * zoo.cfg}.
  */
 public final class ZooKeeperEnsemble implements SystemUnderTest {
+  private static final String TICK_MILLIS = "200";
+  private static final String SYNC_TICKS = "5";
   private static final int CLIENT_PORT = 2181;
   private static final int PROBE_MILLIS = 1_000;
   private static final Pattern STATUS = Pattern.compile("Zxid: 0x(\\p{XDigit}+)\\s+Mode: (\\w+)");
@@ -67,11 +71,18 @@ public final class ZooKeeperEnsemble implements SystemUnderTest {
   }
 
   @Override
+  public Optional<Duration> failureTimeout(ClusterUnderTest cluster, Map<String, String> settings) {
+    long tickMillis = Long.parseLong(settings.getOrDefault("tickTime", TICK_MILLIS));
+    long ticks = Long.parseLong(settings.getOrDefault("syncLimit", SYNC_TICKS));
+    return Optional.of(Duration.ofMillis(tickMillis * ticks));
+  }
+
+  @Override
   public List<String> command(Peer peer) {
     Map<String, String> keys = new LinkedHashMap<>();
     // The sample tick of 2 s would allow no session under 4 s, and detect a failure after 10 s.
-    keys.put("tickTime", "200");
-    keys.put("syncLimit", "5");
+    keys.put("tickTime", TICK_MILLIS);
+    keys.put("syncLimit", SYNC_TICKS);
     keys.put("initLimit", "50");
     keys.put("maxSessionTimeout", "600000");
     keys.put("dataDir", "/data/zookeeper");
