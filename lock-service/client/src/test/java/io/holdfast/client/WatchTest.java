@@ -54,6 +54,30 @@ class WatchTest {
     assertThat(script.line().all(Request.Watch.class)).hasSize(1);
   }
 
+  @Test
+  void aWatchThatThePeerRefusesToEndIsEndedWithItsConnection() {
+    Script.Line line = watching();
+    Watch unused = client.watch("y", seen::add);
+    line.answer(Request.Watch.class, new Reply.Watching(2, 0, false));
+    watch.close();
+    line.answer(Request.Unwatch.class, Reply.Failed.of(ErrorCode.OVERLOADED, "too many requests"));
+    script.advanceMillis(200);
+
+    assertThat(line.open).isFalse();
+    assertThat(script.line().all(Request.Watch.class))
+        .extracting(it -> ((Request.Watch) it.request()).prefix())
+        .containsExactly("y");
+  }
+
+  @Test
+  void aWatchThatThePeerHasAlreadyEndedCostsNoConnection() {
+    Script.Line line = watching();
+    watch.close();
+    line.answer(Request.Unwatch.class, Reply.Failed.of(ErrorCode.NOT_FOUND, "no such watch"));
+
+    assertThat(line.open).isTrue();
+  }
+
   /** Records the calls other than changes. */
   private List<String> notices(Script peer) {
     List<String> notices = new ArrayList<>();

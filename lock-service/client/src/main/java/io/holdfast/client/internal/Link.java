@@ -167,6 +167,14 @@ final class Link implements Connections.User, OpenCalls.Carrier {
     connections.renew();
   }
 
+  /** Ends the line in use, and with it all that the peer keeps for it. */
+  void disconnect(String why) {
+    Line line = connections.used();
+    if (line != null) {
+      line.die(why, null);
+    }
+  }
+
   void close() {
     connections.close();
     stopLookingForMembers();

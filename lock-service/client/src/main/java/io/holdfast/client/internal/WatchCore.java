@@ -98,8 +98,15 @@ public final class WatchCore {
 
   private void endAtPeer() {
     if (number != 0) {
-      link.sendOnce(new Request.Unwatch(number), ignored -> {});
+      link.sendOnce(new Request.Unwatch(number), this::unwatched);
       number = 0;
+    }
+  }
+
+  /** A watch that the peer refuses to end, as under overload, lasts as long as its connection. */
+  private void unwatched(Reply reply) {
+    if (reply instanceof Reply.Failed failed && failed.error() != ErrorCode.NOT_FOUND) {
+      link.disconnect("cannot end a watch: " + failed.message());
     }
   }
 
