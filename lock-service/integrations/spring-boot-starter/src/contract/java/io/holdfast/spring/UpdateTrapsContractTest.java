@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -91,11 +92,22 @@ class UpdateTrapsContractTest {
     TestPropertyValues.of("holdfast.strict=true").applyTo(context);
     context.register(HoldfastGuards.class, Transactions.class, Bank.class);
     context.registerBean(HoldfastClient.class, () -> client);
-    context.registerBean(JpaTransactionManager.class, () -> new JpaTransactionManager(FACTORY));
+    context.registerBean(JpaTransactionManager.class, () -> new JpaTransactionManager(FACTORY), bean -> bean.setPrimary(true));
+    context.registerBean(DataSourceTransactionManager.class, UpdateTrapsContractTest::auditManager);
     context.refresh();
     bank = context.getBean(Bank.class);
     transaction = new TransactionTemplate(context.getBean(JpaTransactionManager.class));
     inTransaction(() -> ENTITIES.merge(new Account()));
+  }
+
+  private static DataSourceTransactionManager auditManager() {
+    var manager = new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:audit"));
+    manager.setTransactionExecutionListeners(List.of());
+    return manager;
+  }
+
+  private void inAudit(Runnable step) {
+    new TransactionTemplate(context.getBean(DataSourceTransactionManager.class)).executeWithoutResult(status -> step.run());
   }
 
   @AfterEach
@@ -136,6 +148,33 @@ class UpdateTrapsContractTest {
         throw new AssertionError(failure);
       }
     };
+  }
+
+  @Test
+  void transactionsOfSeveralManagersWarnOnce() {
+    inTransaction(() -> inAudit(this::deposit));
+    inAudit(this::deposit);
+    assertThat(log.lines()).singleElement().asString().contains("several transaction managers", "deposit");
+  }
+
+  @Test
+  void aDirectAcquireInTransactionsOfSeveralManagersWarns() {
+    Lease[] lease = new Lease[1];
+    inTransaction(() -> inAudit(under(() -> {
+      lease[0] = client.lock("b").acquire();
+      return () -> {};
+    }, () -> {})), () -> lease[0].close());
+    assertThat(log.lines()).singleElement().asString().contains("several transaction managers", "lock 'b'");
+  }
+
+  @Test
+  void endedTransactionsAndThoseOfOneManagerDoNotWarn() {
+    inAudit(() -> {});
+    assertThatThrownBy(() -> inAudit(() -> {
+      throw new IllegalStateException("rolls back");
+    })).hasMessage("rolls back");
+    inTransaction(() -> inAudit(() -> {}), bank::inNewContext);
+    assertThat(log.lines()).isEmpty();
   }
 
   @Test

@@ -5,7 +5,10 @@ import java.util.concurrent.Semaphore;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Notices a lock that is released before the transaction of its acquire ends. Needs spring-tx. */
+/**
+ * Notices a lock that is released before the innermost transaction of its acquire ends. Needs
+ * spring-tx.
+ */
 final class EarlyRelease implements TransactionSynchronization {
   /** Bounds the memory of transactions that take many locks. A sample suffices for one warning. */
   private static final int WATCHES_MAX = 4_096;

@@ -8,8 +8,8 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Keeps a hold until the transaction of the thread has ended. Not a record: Spring would drop an
- * equal one, which then never leaves the hold. Needs spring-tx.
+ * Keeps a hold until the innermost transaction of the thread has ended. Not a record: Spring would
+ * drop an equal one, which then never leaves the hold. Needs spring-tx.
  */
 final class ThreadTransaction implements TransactionSynchronization {
   private static final System.Logger LOG = System.getLogger("io.holdfast.spring");

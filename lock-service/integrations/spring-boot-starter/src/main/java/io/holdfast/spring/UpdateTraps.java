@@ -26,13 +26,16 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
   private static final boolean HIBERNATE =
       Ending.isPresent("org.springframework.orm.jpa.EntityManagerHolder")
           && Ending.isPresent("org.hibernate.Session");
+  private static final boolean LISTENERS =
+      Ending.isPresent("org.springframework.transaction.TransactionExecutionListener");
 
   /** Set while a guard acquires. It has its own check, and keeps its locks until the commit. */
   private static final ThreadLocal<@Nullable Boolean> IN_GUARD = new ThreadLocal<>();
 
   private enum Kind {
     STALE_READ,
-    EARLY_RELEASE
+    EARLY_RELEASE,
+    SEVERAL_MANAGERS
   }
 
   /** A blocking acquire. */
@@ -54,6 +57,9 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
   public Object postProcessAfterInitialization(Object bean, String beanName) {
     if (GuardedMethod.TRANSACTIONS && bean instanceof HoldfastClient client) {
       client.addAcquireListener(listener);
+    }
+    if (LISTENERS) {
+      OpenTransactions.follow(bean);
     }
     return bean;
   }
@@ -91,6 +97,9 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
       if (!before.isEmpty() && !Collections.disjoint(before, loadedContexts(method))) {
         warnOfStaleRead(method, "@HoldfastLock on " + method + ": the lock");
       }
+      if (hasSeveralManagers()) {
+        warnOfSeveralManagers("@HoldfastLock on " + method + ": the lock");
+      }
     };
   }
 
@@ -101,6 +110,9 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
     }
     if (!loadedContexts(Kind.STALE_READ).isEmpty()) {
       warnOfStaleRead(Kind.STALE_READ, "lock '" + lease.lock() + "'");
+    }
+    if (hasSeveralManagers()) {
+      warnOfSeveralManagers("lock '" + lease.lock() + "'");
     }
     if (!warned.contains(Kind.EARLY_RELEASE)) {
       EarlyRelease.watch(lease, () -> warnOfEarlyRelease(lease));
@@ -119,6 +131,21 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
             + " its old state, so an update of it can be lost. Lock before the transaction begins,"
             + " with spring.jpa.open-in-view=false. This is harmless if you refresh the entity under"
             + " the lock, or update only entities that are first read under it");
+  }
+
+  private boolean hasSeveralManagers() {
+    return LISTENERS
+        && !warned.contains(Kind.SEVERAL_MANAGERS)
+        && OpenTransactions.haveSeveralManagers();
+  }
+
+  private void warnOfSeveralManagers(String lock) {
+    warnOnce(
+        Kind.SEVERAL_MANAGERS,
+        lock
+            + " is used in transactions of several transaction managers. The starter follows only"
+            + " the innermost one, so the lock can be released before an outer one commits, and an"
+            + " update can be lost. Lock before the outermost transaction begins");
   }
 
   private void warnOfEarlyRelease(Lease lease) {
