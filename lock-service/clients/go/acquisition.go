@@ -34,7 +34,7 @@ type acquisition struct {
 func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 	s := a.session
 	if !a.withoutWaiter {
-		a.named = a.waiter.settled(ctx, s.link.config.Timeout/10)
+		a.named = a.waiter.settled(ctx, min(a.timeLeft()/10, s.link.config.tryTimeout()))
 	}
 	number, err := s.openNumber(ctx)
 	if err != nil {

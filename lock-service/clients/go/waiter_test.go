@@ -167,6 +167,35 @@ func TestAWaiterIsNotNamedWhileItHasALeftover(t *testing.T) {
 	}
 }
 
+func TestARequestWaitsForLeftoversForAPartOfItsOwnLimit(t *testing.T) {
+	for name, c := range map[string]struct {
+		wait   time.Duration
+		waiter bool
+	}{"try": {0, false}, "short": {time.Second, false}, "long": {time.Hour, true}} {
+		simulateCase(t, name, func(t *testing.T) {
+			s := newScriptWith(t, longTTL, time.Hour)
+			go nest(background, s.client, []string{"outer"}, func(ctx context.Context) error {
+				s.client.Run(ctx, "left", func(_ context.Context, lease *Lease) error {
+					lease.beginRelease(parting{})
+					return nest(ctx, s.client, []string{"next"}, nothing, Wait(c.wait))
+				})
+				return nil
+			})
+			s.expect("acquire").answer(fields{"token": 1})
+			s.expect("acquire").answer(fields{"token": 2})
+			request := await(t, s.requests)
+			if c.waiter {
+				equal(t, request.Op, "release")
+				request.answer(nil)
+			}
+			if request.Op != "acquire" { // Otherwise the release stays in flight.
+				request = s.expect("acquire")
+			}
+			equal(t, request.Waiter != "", c.waiter)
+		})
+	}
+}
+
 func TestAnEarlierPeerIsBelievedOnlyIfABlockWaitsForItself(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		s := newScript(t)

@@ -47,12 +47,16 @@ class StandbyTest(ScriptedTest):
             self.peer.refuse(acquire, "session-expired")
         else:
             self.peer.refuse(self.offer(acquire, token), fault, fault != "outcome-unknown")
+        request = self.peer.expect()
         if fault in ("lost wait", "session-expired"):
-            return self.peer.expect("acquire")
-        requests = {it["op"]: it for it in (self.peer.expect(), self.peer.expect())}
-        self.assertEqual(requests["release"]["outcome"], "given-back")
-        self.peer.answer(requests["release"])
-        return requests["acquire"]
+            return request
+        if request["op"] == "acquire":  # Without a waiter, it does not wait for the release.
+            self.assertNotIn("waiter", request)
+            self.accept("given-back")
+            return request
+        self.assertEqual(request["outcome"], "given-back")
+        self.peer.answer(request)
+        return self.peer.expect("acquire")
 
     def accept(self, outcome: str) -> None:
         release = self.peer.expect("release")

@@ -3,7 +3,7 @@
 import math
 import time
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 
 from ._connection import CREDENTIAL_ERRORS, Message
 from ._cycles import Cycles
@@ -80,8 +80,6 @@ class Acquisition:
         self, session: Session, terms: Terms, wait_end: float | None, cycles: Cycles
     ) -> None:
         """`wait_end` is a reading of the monotonic clock, or None to try once."""
-        if terms.waiter in session.holds.leftovers:
-            terms = replace(terms, waiter=None)
         self._session = session
         self._terms = terms
         self._locks = terms.locks

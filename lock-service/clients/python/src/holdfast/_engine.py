@@ -60,8 +60,11 @@ class Engine:
             try:
                 with self.link.connections.needed(deadline):
                     session = await self._live_session(deadline, terms.stands_by)
+                    sent = await self._after_leftovers(session, asked, start + wait)
+                    if not session.is_alive():
+                        continue
                     wait_end = min(start + wait, unnamed_until) if wait else None
-                    holds = await Acquisition(session, asked, wait_end, cycles).run(deadline)
+                    holds = await Acquisition(session, sent, wait_end, cycles).run(deadline)
             except WaitUnnamedError as unnamed:
                 asked, unnamed_until = replace(terms, waiter=None), unnamed.until
                 continue
@@ -82,6 +85,13 @@ class Engine:
         if terms.value is not None:
             await self._proclaim(holds[0], terms.value)
         return holds
+
+    async def _after_leftovers(self, session: Session, terms: Terms, wait_end: float) -> Terms:
+        """Waits briefly for the leftovers of the waiter. The terms lose it if some remain."""
+        now = time.monotonic()
+        until = now + min((wait_end - now) / 10, self._settings.timeout / 3)
+        is_settled = await session.holds.leftovers.settled(terms.waiter, until)
+        return terms if is_settled else replace(terms, waiter=None)
 
     async def _proclaim(self, hold: Hold, value: str) -> None:
         try:

@@ -93,6 +93,8 @@ class Hold:
     received: Outcome[bool] | None = None
     """With a period: whether the application got the lease before the client was closed."""
     release: "asyncio.Task[HoldfastError | None] | None" = None
+    given_up: Outcome[None] = field(default_factory=Outcome)
+    """Set when no later acquire can overtake the start of its release on the client's loop."""
     gone: Outcome[None] = field(default_factory=Outcome)
     """Set when the release is confirmed, or the session has ended."""
     at_risk_callbacks: list[Callable[[], object]] = field(default_factory=list)
@@ -212,6 +214,7 @@ class Holds:
         while self.leases:
             _, hold = self.leases.popitem()
             hold.end(reason)
+            hold.given_up.set(None)
             hold.gone.set(None)
 
     def lose(self, grant: Grant, reason: LossReason = "revoked") -> None:
@@ -269,6 +272,7 @@ class Holds:
         """
         hold = self.leases.pop(grant, None)
         hold = hold or Hold(self._session, grant, math.inf, waiter, outcome=outcome)
+        hold.given_up.set(None)
         hold.end(reason)
         if grant not in self._releasing and not self._session.ended.done():
             self._releasing[grant] = hold

@@ -160,6 +160,7 @@ class Holding:
         holds = [hold for hold in self._holds if not hold.released]
         self._mark_released(keep_for, outcome)
         self._loop.post(partial(give_back, holds))
+        self._mark_given_up()
         self._refuse_if_lost()
 
     def _keep_at_close(self, keep_for: float) -> None:
@@ -179,6 +180,11 @@ class Holding:
                     hold.grant.lock,
                 )
             hold.released = True
+
+    def _mark_given_up(self) -> None:
+        """After the release was posted. Its caller may not have waited for the loop to begin it."""
+        for hold in self._holds:
+            hold.given_up.set(None)
 
     @contextmanager
     def _releasing(self, keep_for: float | None, outcome: RunOutcome) -> Iterator[Job[None]]:
@@ -204,6 +210,8 @@ class Holding:
         except OutcomeUnknownError:
             self._refuse_if_lost()
             raise
+        finally:
+            self._mark_given_up()
 
 
 class Lease(Holding):

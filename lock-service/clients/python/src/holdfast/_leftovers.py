@@ -1,28 +1,35 @@
 """The releases and withdrawals in flight in one session, by waiter.
 
-Until one ends, the service may still count its hold or wait, and would see a cycle through it. So
-a request names no waiter that has a leftover: it misses a deadlock at worst, and gets no false one.
+Until one ends, the service may still count its hold or wait, and would report a cycle through it to
+any client. So a request names no waiter that has a leftover, and first waits for them to end.
 """
 
 import asyncio
-from collections import Counter
+import time
+
+from ._loop import first
 
 
 class Leftovers:
     """Owned by the client's loop."""
 
     def __init__(self) -> None:
-        self._counts: Counter[str] = Counter()
-
-    def __contains__(self, waiter: str | None) -> bool:
-        return waiter in self._counts
+        self._cleanups: dict[str, set[asyncio.Task[object]]] = {}
 
     def add(self, waiter: str | None, cleanup: "asyncio.Task[object]") -> None:
         if waiter:
-            self._counts[waiter] += 1
-            cleanup.add_done_callback(lambda _: self._remove(waiter))
+            self._cleanups.setdefault(waiter, set()).add(cleanup)
+            cleanup.add_done_callback(lambda _: self._remove(waiter, cleanup))
 
-    def _remove(self, waiter: str) -> None:
-        self._counts[waiter] -= 1
-        if not self._counts[waiter]:
-            del self._counts[waiter]
+    async def settled(self, waiter: str | None, until: float) -> bool:
+        """Whether the waiter has no leftovers, at the latest when the clock reads `until`."""
+        while pending := [it for it in self._cleanups.get(waiter or "", ()) if not it.done()]:
+            if time.monotonic() >= until:
+                return False
+            await first(*pending, until=until)
+        return True
+
+    def _remove(self, waiter: str, cleanup: "asyncio.Task[object]") -> None:
+        self._cleanups[waiter].remove(cleanup)
+        if not self._cleanups[waiter]:
+            del self._cleanups[waiter]

@@ -13,7 +13,7 @@ from ._acquire import Terms
 from ._blocks import Blocks, Place
 from ._cover import Cover, Part
 from ._engine import Engine
-from ._errors import AcquireTimeoutError, AwaitedDeadlockError, DeadlockError, RefusedError
+from ._errors import AcquireTimeoutError, AwaitedDeadlockError, DeadlockError
 from ._guard import Guard, current_lease
 from ._holds import Hold
 from ._lease import Holding, Lease, LeaseGroup, end_of_block, give_back
@@ -166,7 +166,7 @@ class Acquirable(Generic[H]):
         with self._requesting(claim):
             Part.refuse_to_block_loop(self._terms)
             holds = self._acquiring(claim.waiter).run()
-        claim.holds = [hold.gone for hold in holds]
+        claim.holds = [hold.given_up for hold in holds]
         return self._granted(holds)
 
     async def _acquire_async(self, claim: Claim) -> H:
@@ -178,7 +178,7 @@ class Acquirable(Generic[H]):
                 if detection is True and not isinstance(error, AcquireTimeoutError):
                     raise AwaitedDeadlockError(*error.args) from None
                 raise
-        claim.holds = [hold.gone for hold in holds]
+        claim.holds = [hold.given_up for hold in holds]
         return self._granted(holds)
 
     @contextmanager
@@ -186,10 +186,9 @@ class Acquirable(Generic[H]):
         try:
             with _returned.requesting(self._terms, self._engine().link.settings.endpoints):
                 yield
-        except BaseException as error:
+        except BaseException:
             claim.leave()
-            if isinstance(error, RefusedError):  # Any other request may still wait, or be granted.
-                claim.holds = []  # The session's leftovers cover an earlier attempt.
+            claim.holds = []  # What may still wait or be granted is a leftover of the session.
             raise
 
     def _acquiring(self, waiter: str | None = None) -> Job[list[Hold]]:

@@ -3,7 +3,8 @@
 A name promises that none of its holds is released while one of its requests waits. So a block takes
 an earlier name only if every hold of that name belongs to a block that encloses it, in the same
 thread, task or greenlet. Any other block takes a new name: a deadlock may then go unreported, but
-no program that can proceed gets an error.
+no program that can proceed gets an error. A request or hold that is given up no longer counts here,
+because the next request waits for it as a leftover.
 """
 
 import itertools
@@ -25,7 +26,7 @@ class Claim:
         self._enders = _enders(calls)
         self._task = running_task()
         self.holds: list[Outcome[None]] | None = None
-        """The ends of its holds; None until the outcome of the request is known."""
+        """Set as its holds are given up; None until the outcome of the request is known."""
         self.waiter: str | None = None
         if not self._enders:
             return
@@ -44,7 +45,7 @@ class Claim:
         return self._task == inner._task and not present.isdisjoint(map(id, self._enders))
 
     def _is_gone(self) -> bool:
-        return self.holds is not None and all(gone.done() for gone in self.holds)
+        return self.holds is not None and all(it.done() for it in self.holds)
 
 
 def _enders(calls: list[Frame]) -> list[object]:

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -116,6 +115,11 @@ final class Competition<L> {
     }
   }
 
+  /** Inside the core. A task of its own would come after the waiter's next acquire. */
+  private void giveBackNow(List<? extends Holding> cores) {
+    cores.forEach(core -> lease(core).releaseUnheardNow());
+  }
+
   /**
    * The part of an acquire that runs on the application's thread. For a cached lock that may be
    * all.
@@ -202,7 +206,7 @@ final class Competition<L> {
         withdrawal.run();
       }
       if (found.isDone() && !found.isCompletedExceptionally()) {
-        joined(found.join()).ifPresent(giveBack);
+        giveBackNow(found.join());
       }
     }
   }
@@ -214,13 +218,13 @@ final class Competition<L> {
    *     {@link ClientClosedException}
    */
   <R> CompletableFuture<R> start(Function<Optional<L>, ? extends R> result) {
-    CompletableFuture<R> future = new CompletableFuture<>();
+    AcquireFuture<R> future = new AcquireFuture<>();
     start(result, future, Runnable::run);
     return future;
   }
 
   /** The same for a future that has its dependents already, so that they all run as callbacks. */
-  <R> void start(Function<Optional<L>, ? extends R> result, CompletableFuture<R> future) {
+  <R> void start(Function<Optional<L>, ? extends R> result, AcquireFuture<R> future) {
     start(result, future, context.calls().callbacks()::complete);
   }
 
@@ -228,56 +232,80 @@ final class Competition<L> {
    * @param onHit completes the future if the lock is taken from the cache
    */
   private <R> void start(
-      Function<Optional<L>, ? extends R> result, CompletableFuture<R> future, Executor onHit) {
+      Function<Optional<L>, ? extends R> result, AcquireFuture<R> future, Executor onHit) {
     Begun begun = new Begun(null);
     L hit = begun.hit;
     if (hit != null) {
       onHit.execute(() -> hand(Optional.of(hit), result, future));
       return;
     }
-    AtomicReference<@Nullable Runnable> withdrawal = new AtomicReference<>();
-    AtomicBoolean ended = new AtomicBoolean();
-    Observed observed = begun.observed;
-    Completion<List<? extends Holding>> completion =
-        new Completion<>() {
-          @Override
-          public void succeeded(List<? extends Holding> cores) {
-            ended.set(true);
-            context.calls().callbacks().complete(() -> hand(joined(cores), result, future));
-          }
-
-          @Override
-          public void failed(CallFailure failure) {
-            ended.set(true);
-            context
-                .calls()
-                .callbacks()
-                .complete(() -> future.completeExceptionally(Failures.exception(failure)));
-          }
-        };
-    context.calls().start(observed.before(completion), it -> withdrawal.set(begun.proceed(it)));
-    CompletableFuture<R> unused =
-        future.whenComplete(
-            (ignored, failure) -> {
-              // A test's runtime runs the next callback within this call, so they would all nest.
-              if (!ended.get()) {
-                withdraw(withdrawal, observed);
-              }
-            });
+    new Pending<>(begun, result, future).begin();
   }
 
-  /** Does nothing if the acquisition has ended meanwhile. */
-  private void withdraw(AtomicReference<@Nullable Runnable> withdrawal, Observed observed) {
-    context
-        .calls()
-        .inside(
-            () -> {
-              observed.withdrawn();
-              Runnable known = withdrawal.get();
-              if (known != null) {
-                known.run();
-              }
-            });
+  /** An asynchronous acquire. */
+  private final class Pending<R> implements Completion<List<? extends Holding>> {
+    private final Begun begun;
+    private final Function<Optional<L>, ? extends R> result;
+    private final AcquireFuture<R> future;
+
+    /** The outcome on its way to the future. The callback or the withdrawal takes it. */
+    private final AtomicReference<@Nullable List<? extends Holding>> found =
+        new AtomicReference<>();
+
+    private volatile boolean ended;
+    private @Nullable Runnable withdrawal;
+
+    Pending(Begun begun, Function<Optional<L>, ? extends R> result, AcquireFuture<R> future) {
+      this.begun = begun;
+      this.result = result;
+      this.future = future;
+    }
+
+    void begin() {
+      context.calls().start(begun.observed.before(this), it -> withdrawal = begun.proceed(it));
+      future.beforeCompletion(
+          () -> {
+            // A test's runtime runs the next callback within this call, so they would all nest.
+            if (!ended) {
+              context.calls().inside(this::abandon);
+            }
+          });
+    }
+
+    @Override
+    public void succeeded(List<? extends Holding> cores) {
+      found.set(cores);
+      context.calls().callbacks().complete(this::deliver);
+    }
+
+    private void deliver() {
+      ended = true;
+      List<? extends Holding> cores = found.getAndSet(null);
+      if (cores != null) {
+        hand(joined(cores), result, future);
+      }
+    }
+
+    @Override
+    public void failed(CallFailure failure) {
+      ended = true;
+      context
+          .calls()
+          .callbacks()
+          .complete(() -> future.completeExceptionally(Failures.exception(failure)));
+    }
+
+    /** Runs inside the core, so that no lock is granted meanwhile. */
+    private void abandon() {
+      begun.observed.withdrawn();
+      if (withdrawal != null) {
+        withdrawal.run();
+      }
+      List<? extends Holding> cores = found.getAndSet(null);
+      if (cores != null) {
+        giveBackNow(cores);
+      }
+    }
   }
 
   private <R> void hand(

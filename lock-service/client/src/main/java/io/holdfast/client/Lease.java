@@ -574,11 +574,21 @@ public final class Lease implements AutoCloseable {
   }
 
   void releaseUnheard() {
+    endsUnused();
+    calls.inside(() -> release(0, Ignored.INSTANCE));
+  }
+
+  /** The same inside the core, so that the release begins before any later call. */
+  void releaseUnheardNow() {
+    endsUnused();
+    release(0, Ignored.INSTANCE);
+  }
+
+  private void endsUnused() {
     if (core instanceof LeaseCore hold) {
       hold.unclaimRun();
     }
     endsAs(RunOutcome.GIVEN_BACK);
-    calls.inside(() -> release(0, Ignored.INSTANCE));
   }
 
   @Override

@@ -167,13 +167,13 @@ final class LockedWork {
    * @param leases none for an answer that grants nothing
    */
   static <L, T extends @Nullable Object> CompletableFuture<T> callAsync(
-      Consumer<CompletableFuture<L>> acquire,
+      Consumer<AcquireFuture<L>> acquire,
       Function<L, List<Lease>> leases,
       Keep keep,
       Function<? super L, ? extends CompletionStage<T>> work) {
     Objects.requireNonNull(work, "work");
-    CompletableFuture<T> result = new CompletableFuture<>();
-    CompletableFuture<L> granted = new CompletableFuture<>();
+    AcquireFuture<T> result = new AcquireFuture<>();
+    AcquireFuture<L> granted = new AcquireFuture<>();
     CompletableFuture<L> unused =
         granted.whenComplete(
             (held, failure) -> {
@@ -186,8 +186,7 @@ final class LockedWork {
               }
             });
     // A cancellation is not passed on to the work: that would complete its future, not stop it.
-    CompletableFuture<T> unusedWithdrawal =
-        result.whenComplete((value, failure) -> granted.cancel(false));
+    result.beforeCompletion(granted::withdraw);
     acquire.accept(granted);
     return result;
   }

@@ -22,8 +22,6 @@ class RefusalTest {
   private static final Reply NOT_HOLDER = Reply.Failed.of(ErrorCode.NOT_HOLDER, "not held");
   private static final Reply ID_USED =
       Reply.Failed.of(ErrorCode.INVALID_REQUEST, "requestId", "1", "belongs to another");
-  private static final Reply DEADLOCK =
-      new Reply.Failed(ErrorCode.DEADLOCK, "a cycle", "lock", null, null, List.of("one", "two"));
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private final Script script = new Script();
@@ -160,36 +158,5 @@ class RefusalTest {
     assertThat(script.line().all(Request.Release.class)).hasSize(1);
     script.advanceMillis(1);
     assertThat(lastRelease().keepMillis()).isZero();
-  }
-
-  @Test
-  void withdrawnWaitOfTheSameWaiterIsNoDeadlock() {
-    Lease unused = script.held(client.lock("x").waiter("other"));
-    DistributedLock lock = client.lock("x").waiter("me");
-    CompletableFuture<Lease> withdrawn = lock.acquireAsync();
-    script.line().answer(Request.Acquire.class, new Reply.Queued("x", 1, SESSION));
-    withdrawn.cancel(false);
-    assertRetriedAfterDeadlock(lock.acquireAsync());
-  }
-
-  @Test
-  void releaseInFlightIsNoDeadlock() {
-    Lease unused = script.held(client.lock("kept").waiter("me"));
-    CompletableFuture<Void> releasing = script.held(client.lock("a").waiter("me")).releaseAsync();
-    CompletableFuture<Lease> acquiring = client.lock("x").waiter("me").acquireAsync();
-    script.line().answer(Request.Release.class, new Reply.Released("a"));
-    assertThat(releasing).isCompleted();
-    assertRetriedAfterDeadlock(acquiring);
-
-    script.line().answer(Request.Acquire.class, DEADLOCK);
-    assertFails(acquiring, DeadlockException.class);
-  }
-
-  private void assertRetriedAfterDeadlock(CompletableFuture<Lease> acquiring) {
-    int asked = script.line().all(Request.Acquire.class).size();
-    script.line().answer(Request.Acquire.class, DEADLOCK);
-    script.advanceMillis(100);
-    assertThat(acquiring).isNotDone();
-    assertThat(script.line().all(Request.Acquire.class)).hasSize(asked + 1);
   }
 }

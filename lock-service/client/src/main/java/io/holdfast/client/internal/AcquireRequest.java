@@ -71,29 +71,31 @@ final class AcquireRequest implements Completion<Reply> {
   /** Whether the service will know the request's id for as long as a hold of it lasts. */
   private boolean retained;
 
-  /** Whether the request was sent while a release or withdrawal of its waiter was in flight. */
-  private final boolean sentBesideLeftovers;
-
   private AcquirePhase phase = AcquirePhase.SENT;
   private boolean hasCaller = true;
+  private boolean isLeftover;
   private long queuedNanos;
   private @Nullable StartConfirmation confirmation;
 
-  /** Takes the next number of an open session, so {@link #send} must follow at once. */
+  /**
+   * Takes the next number of an open session, so {@link #send} must follow at once.
+   *
+   * @param namesWaiter whether the thread is the request's waiter at the service
+   */
   AcquireRequest(
       Acquisition acquisition,
       ClientRuntime runtime,
       SessionCore session,
-      @Nullable String thread) {
+      @Nullable String thread,
+      boolean namesWaiter) {
     this.acquisition = acquisition;
     this.wish = acquisition.wish;
     this.runtime = runtime;
     this.session = session;
     this.sequence = session.sequence().next();
     this.owner = session.leases().names().take(wish.locks(), wish.terms().owner(), thread);
-    this.waiter = thread == null || mayHandOn(thread) ? null : thread;
+    this.waiter = namesWaiter ? thread : null;
     this.notGranted = Moment.now(runtime);
-    this.sentBesideLeftovers = session.sequence().hasLeftovers(waiter);
   }
 
   private void enter(AcquirePhase next) {
@@ -102,6 +104,9 @@ final class AcquireRequest implements Completion<Reply> {
           "the acquire of " + wish.locks() + " cannot go from " + phase + " to " + next);
     }
     phase = next;
+    if (isLeftover && next == AcquirePhase.SETTLED) {
+      session.leftovers().end(waiter);
+    }
   }
 
   /** The request is not sent again, and gets no more events. */
@@ -122,15 +127,12 @@ final class AcquireRequest implements Completion<Reply> {
     end(new Outcome.Failed(failure));
   }
 
-  /**
-   * Deadlock detection assumes that a waiter releases nothing while it waits. That is wrong for a
-   * hold that is handed to another thread, as permits commonly are.
-   */
-  private boolean mayHandOn(String thread) {
-    HoldTerms terms = wish.terms();
-    return terms.releaser() == HoldTerms.Releaser.OTHER_THREAD
-        || (terms.mode().limit() != 0
-            && session.leases().mayHaveHandedOn(thread, wish.locks().get(0)));
+  /** The caller goes on without the outcome, so the request is a leftover until it is settled. */
+  private void leaveBehind() {
+    if (!isLeftover && phase != AcquirePhase.SETTLED) {
+      isLeftover = true;
+      session.leftovers().begin(waiter);
+    }
   }
 
   void send() {
@@ -209,7 +211,7 @@ final class AcquireRequest implements Completion<Reply> {
   @Override
   public void failed(CallFailure failure) {
     if (session.sequence().isOpen(sequence)) {
-      session.sequence().leftBehind(sequence, waiter);
+      leaveBehind();
       fail(failure); // The search for the outcome goes on, and a grant is given back.
     } else if (failure.detail().error() == ErrorCode.REQUEST_TOO_OLD) {
       lookForGrants();
@@ -244,8 +246,9 @@ final class AcquireRequest implements Completion<Reply> {
   }
 
   /**
-   * Whether a deadlock may consist of holds or waits that the waiter has given up, and whose end
-   * the service had not heard of yet. A waiter that has nothing else is in no cycle at all.
+   * Whether a deadlock may consist of holds or waits that the waiter has given up since the request
+   * was sent, or that the client does not know of. A waiter that has nothing else is in no cycle at
+   * all.
    */
   private boolean isInTheWayOfItself(CallFailure failure) {
     if (failure.detail().error() != ErrorCode.DEADLOCK) {
@@ -254,8 +257,7 @@ final class AcquireRequest implements Completion<Reply> {
     SessionLeases leases = session.leases();
     boolean hasMore =
         leases.hasHoldOf(waiter, owner) || session.waits().hasOtherOf(this) || !using.isEmpty();
-    return sentBesideLeftovers
-        || session.sequence().hasLeftovers(waiter)
+    return session.leftovers().has(waiter)
         || !hasMore
         || (failure.detail().cycle().size() == 1
             && wish.locks().stream().noneMatch(leases::hasLock));
@@ -429,7 +431,11 @@ final class AcquireRequest implements Completion<Reply> {
     if (failure.kind() == CallFailure.Kind.REFUSED) {
       freeNames();
     } else if (failure.kind() == CallFailure.Kind.UNKNOWN) {
-      session.holds().releaseHoldsOf(owner, sequence, wish.locks(), cleared -> {});
+      session.leftovers().begin(waiter);
+      session
+          .holds()
+          .releaseHoldsOf(
+              owner, sequence, wish.locks(), cleared -> session.leftovers().end(waiter));
     }
     fail(failure);
   }
@@ -461,7 +467,7 @@ final class AcquireRequest implements Completion<Reply> {
       return;
     }
     hasCaller = false;
-    session.sequence().leftBehind(sequence, waiter);
+    leaveBehind();
     switch (phase) {
       case SENT -> {
         if (!mayTakeEffect()) {

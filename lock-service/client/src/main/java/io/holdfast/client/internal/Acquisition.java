@@ -8,6 +8,7 @@ import io.holdfast.client.internal.AcquireRequest.Outcome;
 import io.holdfast.client.spi.ClientRuntime.Cancellable;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,9 @@ public final class Acquisition {
   /** Retries after slow handshakes, which a proxy in front of a dead cluster causes too. */
   private static final int SLOW_RETRIES_MAX = 3;
 
+  /** The part of its remaining wait for which a request may be held back for leftovers. */
+  private static final int LEFTOVER_PARTS_PER_WAIT = 10;
+
   /** After this time a wait for a lock that the same session holds may be a mistake. */
   private static final long LONG_WAIT_NANOS = 30_000_000_000L;
 
@@ -89,6 +93,7 @@ public final class Acquisition {
   /** The deadline, or the pause before a retry. */
   private Cancellable timer = () -> {};
 
+  private Cancellable leftoverWait = () -> {};
   private int failures;
   private int slowRetries;
   private boolean ownHoldReported;
@@ -129,14 +134,50 @@ public final class Acquisition {
   }
 
   private void sendWhenOpen(SessionCore session) {
-    session.whenOpen(Completion.of(this::send, why -> ended(session, new Outcome.Failed(why))));
+    whenOpen(session, this::send);
   }
 
+  private void whenOpen(SessionCore session, Consumer<SessionCore> next) {
+    session.whenOpen(Completion.of(next, why -> ended(session, new Outcome.Failed(why))));
+  }
+
+  /** Sends a request, after a short wait for the {@link Leftovers} of its waiter. */
   private void send(SessionCore session) {
+    String named = waiterIn(session);
+    long delayNanosMax =
+        Math.min(nanosLeft() / LEFTOVER_PARTS_PER_WAIT, client.settings.patienceNanos(0));
+    if (state != State.ENDED
+        && named != null
+        && session.leftovers().has(named)
+        && delayNanosMax > 0) {
+      leftoverWait =
+          session.leftovers().await(named, delayNanosMax, () -> whenOpen(session, this::sendNow));
+    } else {
+      sendNow(session);
+    }
+  }
+
+  private void sendNow(SessionCore session) {
     if (state != State.ENDED) {
-      request = new AcquireRequest(this, client.runtime, session, waiter);
+      boolean namesWaiter = waiterIn(session) != null && !session.leftovers().has(waiter);
+      request = new AcquireRequest(this, client.runtime, session, waiter, namesWaiter);
       request.send();
     }
+  }
+
+  /**
+   * Deadlock detection assumes that a waiter releases nothing while it waits. That is wrong for a
+   * hold that is handed to another thread, as permits commonly are.
+   */
+  private @Nullable String waiterIn(SessionCore session) {
+    HoldTerms terms = wish.terms();
+    if (waiter == null || terms.releaser() == HoldTerms.Releaser.OTHER_THREAD) {
+      return null;
+    }
+    boolean isSemaphore = terms.mode().limit() != 0;
+    return isSemaphore && session.leases().mayHaveHandedOn(waiter, wish.locks().get(0))
+        ? null
+        : waiter;
   }
 
   /** A request has ended, or its session could not be opened. Retries, or completes the call. */
@@ -290,6 +331,7 @@ public final class Acquisition {
   private void end() {
     state = State.ENDED;
     timer.cancel();
+    leftoverWait.cancel();
     client.standbys.remove(this);
   }
 }

@@ -102,7 +102,7 @@ final class Release implements Completion<Reply> {
    */
   void start(Runnable ended) {
     onEnd = ended;
-    session.sequence().countLeftover(waiter, 1);
+    session.leftovers().begin(waiter);
     send();
   }
 
@@ -234,7 +234,7 @@ final class Release implements Completion<Reply> {
   }
 
   private void end() {
-    session.sequence().countLeftover(waiter, -1);
+    session.leftovers().end(waiter);
     onEnd.run();
   }
 

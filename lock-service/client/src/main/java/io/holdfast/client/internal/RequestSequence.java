@@ -15,11 +15,6 @@ final class RequestSequence {
   private final Link link;
   private final Consumer<CallFailure> sessionLost;
   private final Map<Long, Call> open = new LinkedHashMap<>();
-
-  /** The waiter of each open request that gives up a hold or a wait of it. */
-  private final Map<Long, String> leftoverOf = new LinkedHashMap<>();
-
-  private final Map<String, Integer> leftoversBy = new LinkedHashMap<>();
   private final RequestWindow window;
   private long last;
 
@@ -100,27 +95,8 @@ final class RequestSequence {
   }
 
   private @Nullable Call remove(long sequence) {
-    countLeftover(leftoverOf.remove(sequence), -1);
     window.remove(sequence);
     return open.remove(sequence);
-  }
-
-  /** Until this request ends, the service may count a hold or wait that the waiter has given up. */
-  void leftBehind(long sequence, @Nullable String waiter) {
-    if (waiter != null && open.containsKey(sequence) && leftoverOf.put(sequence, waiter) == null) {
-      countLeftover(waiter, 1);
-    }
-  }
-
-  void countLeftover(@Nullable String waiter, int change) {
-    if (waiter != null) {
-      leftoversBy.merge(waiter, change, Integer::sum);
-      leftoversBy.remove(waiter, 0);
-    }
-  }
-
-  boolean hasLeftovers(@Nullable String waiter) {
-    return waiter != null && leftoversBy.containsKey(waiter);
   }
 
   /** Sends a waiting request again, to learn whether it still waits. */

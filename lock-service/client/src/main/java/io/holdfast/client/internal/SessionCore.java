@@ -52,6 +52,7 @@ public final class SessionCore {
   private final RequestSequence sequence;
   private final SessionWaits waits = new SessionWaits();
   private final Reconciler holds = new Reconciler(this);
+  private final Leftovers leftovers;
   private final LogMarks marks = new LogMarks();
   private final Attachment attachment;
   private State state = State.OPENING;
@@ -84,6 +85,7 @@ public final class SessionCore {
     this.link = link;
     this.settings = settings;
     this.listener = listener;
+    this.leftovers = new Leftovers(runtime);
     this.attachment = new Attachment(this, link, runtime);
     this.sequence = new RequestSequence(runtime, link, why -> end(Loss.SESSION_ENDED, why));
   }
@@ -375,6 +377,10 @@ public final class SessionCore {
     return waits;
   }
 
+  Leftovers leftovers() {
+    return leftovers;
+  }
+
   void compareHolds() {
     attachment.compareAgain();
   }
@@ -497,6 +503,7 @@ public final class SessionCore {
     }
     waits.clear();
     sequence.failAll(endedBy);
+    leftovers.sessionEnded();
     while (!waitingForOpen.isEmpty()) {
       waitingForOpen.element().failed(endedBy);
       waitingForOpen.remove();
