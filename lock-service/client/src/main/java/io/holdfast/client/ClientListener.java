@@ -34,6 +34,12 @@ public interface ClientListener {
   default void sessionLost(long session, String reason) {}
 
   /**
+   * The service has confirmed the close of a session. Without this call, its locks may stay taken
+   * until its TTL has passed.
+   */
+  default void sessionClosed(long session) {}
+
+  /**
    * The application has dropped a lease without a release, so that the lock stays taken as long as
    * the session lives.
    */

@@ -451,5 +451,10 @@ public final class HoldfastClient implements AutoCloseable {
     public void sessionLost(long session, String reason) {
       lane.execute(() -> listener.sessionLost(session, reason));
     }
+
+    @Override
+    public void sessionClosed(long session) {
+      lane.execute(() -> listener.sessionClosed(session));
+    }
   }
 }

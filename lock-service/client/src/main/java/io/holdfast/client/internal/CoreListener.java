@@ -26,6 +26,9 @@ public interface CoreListener {
   /** A session is lost. */
   void sessionLost(long session, String reason);
 
+  /** The service has answered the close of a session, which now holds and awaits nothing. */
+  default void sessionClosed(long session) {}
+
   /** The application has dropped a lease without a release. */
   void leaseDropped(String lock, long token);
 

@@ -459,12 +459,26 @@ public final class SessionCore {
       return;
     }
     SessionClosing closing =
-        new SessionClosing(this, link, settings.requestTimeoutNanos(), completion);
+        new SessionClosing(this, link, settings.requestTimeoutNanos(), confirming(completion));
     holds.leaveTo(closing);
     leases.all().forEach(lease -> lease.leaveTo(closing));
     waits.leaveTo(closing);
     end(Loss.CLOSED, closed);
     closing.start();
+  }
+
+  private Completion<Reply> confirming(Completion<Reply> close) {
+    return Completion.of(
+        reply -> {
+          listener.sessionClosed(id);
+          close.succeeded(reply);
+        },
+        failure -> {
+          if (failure.detail().error() == ErrorCode.SESSION_EXPIRED) {
+            listener.sessionClosed(id);
+          }
+          close.failed(failure);
+        });
   }
 
   private void end(Loss why, CallFailure failure) {
