@@ -1,6 +1,5 @@
 package io.holdfast.cli;
 
-import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.Problem;
@@ -10,7 +9,6 @@ import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -22,6 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -35,7 +34,14 @@ import picocli.CommandLine.Spec;
           + " require. Unless renewed, the lock is released when the TTL expires. To"
           + " run a command under an automatically renewed lock, use 'holdfast lock'.",
       "",
-      "Exit codes: 0 granted, 1 busy or refused, 2 usage, 3 outcome unknown, 4 unavailable.",
+      "Unless it has printed a grant, it withdraws its request before it exits, also after SIGTERM,"
+          + " SIGINT and SIGHUP. If the cluster does not confirm that within 5s, it prints a command"
+          + " that cleans up. SIGKILL leaves the request queued, and its grant then blocks the lock"
+          + " until the session ends: 'holdfast locks LOCK' shows that session, and 'holdfast"
+          + " end-sessions' ends it.",
+      "",
+      "Exit codes: 0 granted, 1 busy or refused, 2 usage, 3 outcome unknown, 4 unavailable, 128 + N"
+          + " ended by signal N.",
       "",
       "Example:",
       "  holdfast acquire orders/42 --ttl 30s --wait 5s"
@@ -76,19 +82,48 @@ final class AcquireCommand implements Callable<Integer> {
   private String owner;
 
   @ArgGroup private LockMode mode = new LockMode();
+  @Mixin private WaitNotice notice;
 
   @Option(names = "--json", description = "Print the response as JSON.")
   private boolean json;
 
   @Override
   public Integer call() throws InterruptedException {
-    AdminClient admin = connection.admin();
-    boolean opened = session == 0;
-    if (opened) {
-      session = admin.openSession(ttl, "holdfast acquire on " + hostName()).session();
-    } else if (!wait.isZero()) {
-      ttl = Duration.ofMillis(admin.keepAlive(session).reply().ttlMillis());
+    if (session == 0 && ttl.equals(Durations.FOREVER)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--ttl cannot be 'forever', because every session expires. Give a time, and extend it with"
+              + " 'holdfast renew'");
     }
+    AdminClient admin = connection.admin();
+    PrintWriter err = spec.commandLine().getErr();
+    try (PendingAcquire pending = new PendingAcquire(connection, admin, err)) {
+      if (session == 0) {
+        session = pending.openSession(ttl, "holdfast acquire on " + hostName());
+      } else if (!wait.isZero()) {
+        ttl = Duration.ofMillis(admin.keepAlive(session).reply().ttlMillis());
+      }
+      Response<Reply> answer =
+          notice.during(
+              lock,
+              connection,
+              message -> err.println("holdfast: " + message),
+              () -> acquireWhileRenewing(admin, pending));
+      if (!(answer.reply() instanceof Reply.Granted granted)) {
+        printBusy(answer);
+        return ExitCodes.REFUSED;
+      }
+      keepAlive(admin);
+      if (!pending.handOver(() -> printGrant(answer, granted.token()))) {
+        err.println("holdfast: the grant cannot be written to standard output, so it is given up");
+        return ExitCodes.REFUSED;
+      }
+      return ExitCodes.OK;
+    }
+  }
+
+  private Response<Reply> acquireWhileRenewing(AdminClient admin, PendingAcquire pending)
+      throws InterruptedException {
     ScheduledExecutorService renewal =
         Executors.newSingleThreadScheduledExecutor(
             task -> {
@@ -101,24 +136,15 @@ final class AcquireCommand implements Callable<Integer> {
         renewal.scheduleWithFixedDelay(
             () -> keepAlive(admin), everyMillis, everyMillis, TimeUnit.MILLISECONDS);
     try {
-      Response<Reply> answer = acquire(admin);
-      boolean granted = answer.reply() instanceof Reply.Granted;
-      if (granted) {
-        keepAlive(admin);
-      } else if (opened) {
-        admin.endSession(session, null);
-      }
-      print(answer);
-      return granted ? ExitCodes.OK : ExitCodes.REFUSED;
+      return acquire(pending);
     } finally {
       renewals.cancel(false);
       renewal.shutdown();
     }
   }
 
-  private Response<Reply> acquire(AdminClient admin) throws InterruptedException {
-    boolean endless = wait.equals(Durations.FOREVER);
-    long deadline = endless ? Long.MAX_VALUE : System.nanoTime() + wait.toNanos();
+  private Response<Reply> acquire(PendingAcquire pending) throws InterruptedException {
+    long startNanos = System.nanoTime();
     AdminClient.Acquire request =
         new AdminClient.Acquire(
             lock,
@@ -129,9 +155,9 @@ final class AcquireCommand implements Callable<Integer> {
             mode.chosen(),
             mode.semaphoreLimit);
     while (true) {
-      Response<Reply> answer = admin.acquire(request);
+      Response<Reply> answer = pending.send(request);
       boolean queued = answer.reply() instanceof Reply.Queued;
-      if (!queued || (!endless && System.nanoTime() - deadline > 0)) {
+      if (!queued || wait.minusNanos(System.nanoTime() - startNanos).isNegative()) {
         return answer;
       }
     }
@@ -153,28 +179,31 @@ final class AcquireCommand implements Callable<Integer> {
     }
   }
 
-  private void print(Response<Reply> answer) {
+  /** Only the first line counts, because a reader such as {@code head -1} may leave after it. */
+  private boolean printGrant(Response<Reply> answer, long token) {
     PrintWriter out = spec.commandLine().getOut();
-    if (json) {
-      out.println(answer.json());
-    } else if (answer.reply() instanceof Reply.Granted granted) {
-      long token = granted.token();
-      out.printf("granted %s  token %d  session %d%n", lock, token, session);
+    out.println(
+        json ? answer.json() : "granted %s  token %d  session %d".formatted(lock, token, session));
+    if (System.out.checkError()) { // It hides its errors from the writers around it.
+      return false;
+    }
+    if (!json) {
       out.printf(
           "release it with: holdfast release %s --session %d --token %d%s%n",
           lock, session, token, connection.asOptions());
-    } else {
-      out.printf("busy %s%n", lock);
-      List<Holder> holders = answer.reply() instanceof Reply.Busy busy ? busy.holders() : List.of();
-      for (Holder holder : holders) {
-        out.printf(
-            "  %s session %d (%s), owner %s, token %d%n",
-            LockUsers.heldBy(holder),
-            holder.session(),
-            LockUsers.clientOf(holder.client()),
-            holder.owner(),
-            holder.token().value());
-      }
+    }
+    return true;
+  }
+
+  private void printBusy(Response<Reply> answer) {
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      out.println(answer.json());
+      return;
+    }
+    out.printf("busy %s%n", lock);
+    if (answer.reply() instanceof Reply.Busy busy) {
+      busy.holders().forEach(holder -> out.println("  " + LockUsers.describe(holder)));
     }
   }
 

@@ -4,6 +4,7 @@ import io.holdfast.cli.bench.BenchPlot;
 import io.holdfast.cli.bench.BenchReport;
 import io.holdfast.cli.bench.ClusterCosts;
 import io.holdfast.cli.bench.Load;
+import io.holdfast.cli.text.Durations;
 import io.holdfast.cli.text.InUnits;
 import io.holdfast.client.ClientListener;
 import io.holdfast.locks.Limit;
@@ -174,6 +175,9 @@ final class BenchCommand implements Callable<Integer> {
     int lockCount = locks == null ? clients : locks;
     requirePositive("--clients", clients);
     requirePositive("--seconds", seconds);
+    if (warmUp.equals(Durations.FOREVER)) {
+      throw usage("--warm-up cannot be 'forever'; give a time, such as 3s");
+    }
     requirePositive("--connections", connectionCount);
     requirePositive("--locks", lockCount);
     if (rate != null && (rate < 1 || rate > RATE_MAX)) {

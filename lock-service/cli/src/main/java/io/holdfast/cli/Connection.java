@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.HttpApi;
+import io.holdfast.cli.text.Durations;
 import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -35,6 +37,8 @@ final class Connection {
 
   private static final Pattern NOT_ONLY_A_TOKEN =
       Pattern.compile("[\\h\\p{Cf}]|^[\"'\\p{Pi}]|^[A-Z_]*TOKEN=");
+
+  private static final Pattern PLAIN_WORD = Pattern.compile("[\\w./:,=@%+\\[\\]-]+");
 
   private final Environment environment = new Environment(System.getenv());
 
@@ -129,7 +133,10 @@ final class Connection {
     return admin(timeout.compareTo(LOOK_TIMEOUT) < 0 ? timeout : LOOK_TIMEOUT);
   }
 
-  private AdminClient admin(Duration timeout) {
+  AdminClient admin(Duration timeout) {
+    if (timeout.equals(Durations.FOREVER)) {
+      throw usage("--timeout cannot be 'forever'; give a time, such as 1h");
+    }
     return new AdminClient(
         HttpApi.withCurrent(
             authToken(), sslContext(), addresses().stream().map(this::uri).toList(), timeout));
@@ -238,9 +245,25 @@ final class Connection {
   String asOptions() {
     return spec.commandLine().getParseResult().matchedOptions().stream()
         .filter(Connection::leadsToPeers)
-        .map(it -> " " + it.longestName() + " " + String.join(",", it.originalStringValues()))
+        .map(
+            it ->
+                " "
+                    + it.longestName()
+                    + " "
+                    + shellWord(String.join(",", it.originalStringValues())))
         .distinct()
         .collect(Collectors.joining());
+  }
+
+  /** Another command for the same peers, as it is typed into a shell. */
+  String commandLine(String command, String... arguments) {
+    return Arrays.stream(arguments)
+        .map(Connection::shellWord)
+        .collect(Collectors.joining(" ", "holdfast " + command + asOptions() + " ", ""));
+  }
+
+  private static String shellWord(String text) {
+    return PLAIN_WORD.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   /** Whether commands reach a peer there without any option. */
@@ -250,7 +273,8 @@ final class Connection {
   }
 
   private static boolean leadsToPeers(OptionSpec option) {
-    return option.longestName().equals("--endpoints") || option.longestName().startsWith("--tls");
+    return List.of("--endpoints", "--auth-token-file").contains(option.longestName())
+        || option.longestName().startsWith("--tls");
   }
 
   private URI uri(String address) {

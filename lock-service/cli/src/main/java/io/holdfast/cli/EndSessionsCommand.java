@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
     description = "End sessions of any client. Their locks go to the next waiters.",
     footer = {
       "",
-      "Requires the admin permission on all locks. The clients are notified but"
+      "Requires the admin permission on all locks, except for the caller's own sessions by ID. The clients are notified but"
           + " may still be working under a lock; only a resource that checks the"
           + " fencing token rejects their late writes. 'holdfast sessions' lists"
           + " sessions with their principals.",

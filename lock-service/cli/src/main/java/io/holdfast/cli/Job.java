@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.text.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,10 +33,17 @@ final class Job {
   /** If the lease is lost while this process runs, it has this part of the TTL to say so. */
   private static final int LAST_WORD_PARTS_PER_TTL = 4;
 
+  private static final Duration UNTIL_SIGTERM_DEFAULT = Duration.ofSeconds(10);
+
   private final Process command;
   private final Optional<JobGuard> guard;
   private final Duration grace;
   private final Set<Terminated> terminatedHere = new CopyOnWriteArraySet<>();
+
+  /** Without a guard, the processes that were seen. Those of a dead parent cannot be found. */
+  private final Set<ProcessHandle> seen = new CopyOnWriteArraySet<>();
+
+  private volatile boolean terminating;
 
   Job(Process command, Optional<JobGuard> guard, Duration grace) {
     this.command = command;
@@ -166,11 +174,69 @@ final class Job {
 
   /** Waits for the command for at most a time, and returns whether it has ended. */
   boolean endsWithin(Duration time) throws InterruptedException {
-    return command.waitFor(time.toMillis(), TimeUnit.MILLISECONDS);
+    return command.waitFor(TimeUnit.MILLISECONDS.convert(time), TimeUnit.MILLISECONDS);
+  }
+
+  /** Which of a job's processes a stop signal has reached. */
+  enum Reach {
+    NONE,
+    /** Those in this process's group. */
+    GROUP,
+    ALL
+  }
+
+  /**
+   * Ends the job after a stop signal, and waits until it is gone. {@link #end} cuts this short.
+   *
+   * <p>Processes that have the signal get their time before any other is sent. While a command that
+   * has it runs, so do all the others, because it may be draining them.
+   *
+   * @param commandFirst whether a command without the signal gets SIGTERM before its descendants
+   * @param timeMax the longest time before all of them get SIGTERM
+   */
+  void stop(Reach reach, boolean commandFirst, Duration timeMax) throws InterruptedException {
+    if (reach == Reach.ALL || (reach == Reach.GROUP && JobGuard.isInGroup(command.pid()))) {
+      Duration time = Durations.shorter(untilSigterm(grace), timeMax);
+      long startNanos = System.nanoTime();
+      announceEnd(time);
+      if (endsWithin(time) && reach == Reach.GROUP) {
+        guard.ifPresent(JobGuard::terminateOutsideGroup);
+      }
+      if (guard.isPresent()) {
+        endAfter(time);
+        return;
+      }
+      awaitSeen(time.minusNanos(System.nanoTime() - startNanos));
+    } else if (commandFirst && !terminating) {
+      Duration time = Durations.shorter(grace, timeMax);
+      announceEnd(time);
+      command.toHandle().destroy();
+      endsWithin(time);
+    }
+    end();
+  }
+
+  /** An unlimited grace only rules out SIGKILL. A process must still get its SIGTERM. */
+  static Duration untilSigterm(Duration grace) {
+    return grace.equals(Durations.FOREVER) ? UNTIL_SIGTERM_DEFAULT : grace;
+  }
+
+  /** Notes the descendants while their parents live, and lets the guard end them after a time. */
+  private void announceEnd(Duration wait) {
+    try {
+      if (guard.isPresent()) {
+        guard.get().announceEnd(wait);
+        return;
+      }
+    } catch (IOException noGuard) {
+      // This process ends them itself.
+    }
+    command.descendants().forEach(seen::add);
   }
 
   /** Ends the command and all that it started, and waits until they are gone. */
   void end() throws InterruptedException {
+    terminating = true;
     endAfter(Duration.ZERO);
   }
 
@@ -192,25 +258,32 @@ final class Job {
 
   /** A second caller must wait too: it finds no descendants once the command has ended. */
   private synchronized void endDescendants() throws InterruptedException {
-    List<ProcessHandle> all =
-        Stream.concat(command.descendants(), Stream.of(command.toHandle())).toList();
-    for (ProcessHandle process : all) {
+    command.descendants().forEach(seen::add);
+    seen.add(command.toHandle());
+    for (ProcessHandle process : seen) {
       String name = process.info().command().orElse("a process");
       if (process.isAlive() && process.destroy()) {
         terminatedHere.add(new Terminated(process.pid(), name, Role.WORK));
       }
     }
-    try {
-      CompletableFuture.allOf(
-              all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
-          .get(TimeUnit.MILLISECONDS.convert(grace), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException stillRunning) {
+    if (!awaitSeen(grace)) {
       // The list comes first, because the children of a killed process cannot be found.
-      all.stream()
+      seen.stream()
           .filter(ProcessHandle::isAlive)
           .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
           .toList()
           .forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  private boolean awaitSeen(Duration time) throws InterruptedException {
+    try {
+      CompletableFuture.allOf(
+              seen.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
+          .get(TimeUnit.MILLISECONDS.convert(time), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (ExecutionException | TimeoutException stillRunning) {
+      return false;
     }
   }
 }

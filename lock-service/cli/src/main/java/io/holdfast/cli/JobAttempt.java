@@ -28,7 +28,12 @@ final class JobAttempt {
 
   /** What the command line asks for. */
   record Plan(
-      List<String> command, Duration grace, Duration maxHold, PeriodOptions period, Rules rules) {}
+      List<String> command,
+      Duration grace,
+      boolean stopsCommandFirst,
+      Duration maxHold,
+      PeriodOptions period,
+      Rules rules) {}
 
   enum Outcome {
     SUCCEEDED,
@@ -54,6 +59,7 @@ final class JobAttempt {
   private final JobSignals signals;
   private final JobOutput output;
   private final AtomicBoolean lost = new AtomicBoolean();
+  private volatile long startNanos;
   private volatile boolean revoked;
   private volatile boolean overdue;
   private volatile boolean working = true;
@@ -67,11 +73,11 @@ final class JobAttempt {
   }
 
   Result run() throws InterruptedException {
-    long startNanos = System.nanoTime();
+    startNanos = System.nanoTime();
     Job job;
     try {
       Job.Terms terms = new Job.Terms(lease::sessionTtl, lease::remaining, plan.grace());
-      job = signals.start(() -> exit.start(plan.command(), variables(), terms, this::afterSignal));
+      job = signals.start(() -> exit.start(plan.command(), variables(), terms, this::stop));
     } catch (IOException e) {
       output.say("the command could not be started: " + e.getMessage());
       release(Duration.ZERO, true);
@@ -80,8 +86,9 @@ final class JobAttempt {
     watch(job);
     int exitCode = job.awaitEnd();
     boolean heldToTheEnd = lease.isValid();
-    Duration childrenWait =
-        childrenWait(exitCode, Duration.ofNanos(System.nanoTime() - startNanos));
+    // The command may have died of a stop signal that its children are still handling.
+    exit.stayIfSignalledWhile(signals::isGroupSignalled);
+    Duration childrenWait = childrenWait(exitCode);
     working = heldToTheEnd && !childrenWait.isZero();
     job.endAfter(working ? childrenWait : Duration.ZERO);
     working = false;
@@ -97,16 +104,14 @@ final class JobAttempt {
   }
 
   /** After a failure, a log filter or a mailer may finish, but the next attempt is waiting. */
-  private Duration childrenWait(int exitCode, Duration elapsed) {
-    Duration limit = shorter(plan.rules().childrenWait(), plan.maxHold().minus(elapsed));
-    if (limit.isNegative()) {
-      return Duration.ZERO;
-    }
-    return exitCode == ExitCodes.OK ? limit : shorter(limit, plan.grace());
+  private Duration childrenWait(int exitCode) {
+    Duration limit = Durations.shorter(plan.rules().childrenWait(), holdLeft());
+    return exitCode == ExitCodes.OK ? limit : Durations.shorter(limit, plan.grace());
   }
 
-  private static Duration shorter(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
+  private Duration holdLeft() {
+    Duration left = plan.maxHold().minusNanos(System.nanoTime() - startNanos);
+    return left.isNegative() ? Duration.ZERO : left;
   }
 
   private Result finish(Job job, int commandsCode) {
@@ -209,7 +214,9 @@ final class JobAttempt {
     }
   }
 
-  private void afterSignal(Job job) {
+  private void stop(Job job) throws InterruptedException {
+    job.stop(signals.reachOfStop(), plan.stopsCommandFirst(), holdLeft());
+    working = false;
     output.name(job.terminated(), false);
     if (plan.rules().keepAfterFailure()) {
       release(plan.rules().keepFor(), false);

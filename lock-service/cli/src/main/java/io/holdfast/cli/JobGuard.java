@@ -43,9 +43,10 @@ final class JobGuard {
    * after the limit then proves that no later limit was written before it, however slowly the shell
    * reads. Times are hundredths of a second.
    *
-   * <p>The word {@code end} has the time until which the processes may finish by themselves. The
-   * guard reports the processes that it signals on its output, but no more than fit into a pipe. If
-   * it acts alone, it also names them on standard error, afterwards, because that write can block.
+   * <p>The word {@code end} has the time until which the processes may finish by themselves. Before
+   * that time, {@code outsiders} sends SIGTERM to those outside this process's group. The guard
+   * reports the processes that it signals on its output, but no more than fit into a pipe. If it
+   * acts alone, it also names them on standard error, afterwards, because that write can block.
    *
    * <p>A process in the command's session is work, and one whose session still has its leader is a
    * daemon. A session without a leader is left by a double fork, but also by {@code su -c}. There,
@@ -58,12 +59,12 @@ final class JobGuard {
       """
       trap '' HUP INT QUIT TERM TSTP PIPE
       marks=$1 grace_alone=$2 grace=$3 tick=$4 limit=$5 command= ending= known= named= names= works= count=0
-      read -r state <"/proc/$PPID/stat" && set -- ${state##*) } && home=$4
+      read -r state <"/proc/$PPID/stat" && set -- ${state##*) } && home=$4 home_group=$3
       read_clock() { read -r now _ </proc/uptime && now=${now%.*}${now#*.}; }
-      runs() { # and is no zombie without threads, and may be ended by us; sets born, session
+      runs() { # and is no zombie without threads, and may be ended by us; sets born, group, session
         kill -0 "$1" && read -r state <"/proc/$1/stat" || return
         set -- ${state##*) }
-        born=${20} session=$4
+        born=${20} group=$3 session=$4
         [ "$1 ${18}" != 'Z 1' ]
       }
       add() { # files of processes, or NUMBER, or NUMBER:BORN
@@ -149,6 +150,16 @@ final class JobGuard {
           sleep 0.1
         done
       }
+      end_outsiders() (
+        look
+        outsiders=
+        for one in $found; do
+          ! runs "$one" || [ "$group" = "$home_group" ] || outsiders="$outsiders $one"
+        done
+        found=$outsiders
+        report
+        kill -TERM $found
+      )
       while sleep "$tick" && read_clock && echo "now $now" >"/proc/$$/fd/0"; do
         :
       done 3>&- &
@@ -170,6 +181,7 @@ final class JobGuard {
             { end_by $((value + grace)) "$value"; [ ! "$waits" ] || report_strays; echo done >"/proc/$$/fd/0"; } &
             ending=$value
             ;;
+          outsiders) read_clock; [ "$now" -ge "${ending:-0}" ] || end_outsiders ;;
           *) break ;;
         esac
       done
@@ -288,15 +300,37 @@ final class JobGuard {
   void endAfter(Duration wait) throws IOException, InterruptedException {
     Process ender;
     do {
-      synchronized (this) {
-        ending = true;
-        endTime = Math.min(endTime, now() + TimeUnit.MILLISECONDS.convert(wait) / 10);
-        revive();
-        tellState();
-        ender = script;
-      }
+      ender = announceEnd(wait);
       prolongWhile(ender);
     } while (wasKilled(ender));
+  }
+
+  /** As {@link #endAfter}, but returns at once, with the script that ends the job. */
+  synchronized Process announceEnd(Duration wait) throws IOException {
+    ending = true;
+    endTime = Math.min(endTime, now() + TimeUnit.MILLISECONDS.convert(wait) / 10);
+    revive();
+    tellState();
+    return script;
+  }
+
+  /** After {@link #announceEnd}, sends SIGTERM to those that a signal to our group has missed. */
+  void terminateOutsideGroup() {
+    tell("outsiders");
+  }
+
+  /** Whether a process is in this one's group. One that has exited counts as a member. */
+  static boolean isInGroup(long pid) {
+    try {
+      return groupOf(Long.toString(pid)).equals(groupOf("self"));
+    } catch (IOException gone) {
+      return true;
+    }
+  }
+
+  private static String groupOf(String process) throws IOException {
+    String stat = Files.readString(Path.of("/proc", process, "stat"), StandardCharsets.ISO_8859_1);
+    return stat.substring(stat.lastIndexOf(')')).split(" ", -1)[3];
   }
 
   synchronized List<Job.Terminated> terminated() {

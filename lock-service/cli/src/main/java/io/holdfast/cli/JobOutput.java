@@ -50,10 +50,15 @@ final class JobOutput {
 
   synchronized void say(String message) {
     if (deferredJob == null) {
-      err.println("holdfast: " + message);
+      sayNow(message);
     } else {
       deferred.add(message);
     }
+  }
+
+  /** Prints a line of its own, whatever the outcome. */
+  void sayNow(String message) {
+    err.println("holdfast: " + message);
   }
 
   /** Names terminated processes. This message is never dropped. */

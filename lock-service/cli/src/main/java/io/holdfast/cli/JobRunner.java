@@ -14,7 +14,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.Stack;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
@@ -69,6 +71,13 @@ final class JobRunner {
   private Duration grace;
 
   @Option(
+      names = "--stop-command-first",
+      description =
+          "On a stop signal, send SIGTERM to the command alone, so that it can drain its workers."
+              + " What remains after its exit or --grace is terminated.")
+  private boolean stopsCommandFirst;
+
+  @Option(
       names = "--max-hold",
       paramLabel = "DURATION",
       defaultValue = "forever",
@@ -102,8 +111,8 @@ final class JobRunner {
     return grace;
   }
 
-  List<String> endpoints() {
-    return connection.addresses();
+  Connection connection() {
+    return connection;
   }
 
   PeriodOptions periodOptions() {
@@ -123,22 +132,50 @@ final class JobRunner {
       throws InterruptedException {
     String process =
         commandName + ", pid " + ProcessHandle.current().pid() + " on " + AcquireCommand.hostName();
+    Set<Long> unclosed = ConcurrentHashMap.newKeySet();
     ClientListener listener =
         new ClientListener() {
           @Override
           public void standbyRetries(String name, String why) {
             output.progress("warning: " + why + "; retrying until the wait ends");
           }
+
+          @Override
+          public void sessionOpened(long session, Duration granted) {
+            unclosed.add(session);
+          }
+
+          @Override
+          public void sessionLost(long session, String reason) {
+            unclosed.remove(session);
+          }
+
+          @Override
+          public void sessionClosed(long session) {
+            unclosed.remove(session);
+          }
         };
     HoldfastClient client = connection.client(ttl).ownerName(process).listener(listener).build();
-    OrderlyExit exit = new OrderlyExit(client, output::endBySignal);
-    JobAttempt.Plan plan = new JobAttempt.Plan(command, grace, maxHold, periodOptions, rules);
+    OrderlyExit exit =
+        new OrderlyExit(client, output::endBySignal, () -> adviseOf(unclosed, output));
+    JobAttempt.Plan plan =
+        new JobAttempt.Plan(command, grace, stopsCommandFirst, maxHold, periodOptions, rules);
     try (JobSignals signals = new JobSignals();
         client) {
       exit.install();
       return turn.take(wanted(client), lease -> new JobAttempt(lease, plan, exit, signals, output));
     } finally {
       exit.remove();
+    }
+  }
+
+  private void adviseOf(Set<Long> unclosed, JobOutput output) {
+    for (long session : unclosed) {
+      String problem =
+          "session %d was not closed, so it may block %s until its TTL has passed"
+              .formatted(session, lock);
+      output.sayNow(
+          CleanUp.advice(problem, connection.commandLine("end-sessions", Long.toString(session))));
     }
   }
 
@@ -226,6 +263,6 @@ final class JobRunner {
   }
 
   private static Duration atMostHoldMax(Duration time) {
-    return time.compareTo(HOLD_MAX) < 0 ? time : HOLD_MAX;
+    return Durations.shorter(time, HOLD_MAX);
   }
 }

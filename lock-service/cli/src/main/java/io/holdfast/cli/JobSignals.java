@@ -2,7 +2,7 @@ package io.holdfast.cli;
 
 import java.io.FileInputStream;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -10,23 +10,41 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets HUP, USR1, USR2 and a terminal's Ctrl-C reach the job, once each, while the lock stays held.
- * Before the job starts they end {@code holdfast lock}, and so does an INT that no terminal sent.
+ * Before the job starts they end {@code holdfast lock}. SIGTERM and any other INT are stop signals,
+ * which always end it.
  *
  * <p>The job is in this process's group, so it has already received a signal that was sent to the
- * group. Java does not say where a signal was sent. A {@code cat} in the same group does: the
- * signal kills it.
+ * group, and <b>must not get it again</b>: many programs skip their clean-up at the second one. A
+ * {@link SignalWitness} shows where a signal was sent.
  */
 final class JobSignals implements AutoCloseable {
   /** The JVM suspends threads with USR2 unless the launcher names another signal here. */
   static final String SUSPEND_SIGNAL_VARIABLE = "_JAVA_SR_SIGNUM";
 
-  private static final int WITNESS_STARTS_MAX = 3;
+  /** timeout(1) and systemd signal this process first. This is how long the rest may take. */
+  private static final Duration UNTIL_GROUP = Duration.ofMillis(500);
+
+  private static final Duration UNTIL_ALL = Duration.ofMillis(100);
 
   private final List<Runnable> formerHandlers = new ArrayList<>();
 
-  // Both guarded by this.
+  // Written under the monitor.
   private @Nullable Job job;
-  private @Nullable Process witness;
+  private volatile @Nullable Witnesses witnesses;
+
+  /** The witness has got a signal for which the command may have been started too late. */
+  private boolean mayHaveMissedIt;
+
+  private record Witnesses(SignalWitness inGroup, SignalWitness outsideGroup) {
+    Witnesses() {
+      this(SignalWitness.inGroup(), SignalWitness.outsideGroup());
+    }
+
+    void close() {
+      inGroup.close();
+      outsideGroup.close();
+    }
+  }
 
   /** Takes over the signals, except those that the caller of this process ignores. */
   JobSignals() {
@@ -45,8 +63,10 @@ final class JobSignals implements AutoCloseable {
 
   /** Starts a job. A signal that arrives meanwhile waits, and then goes to the job. */
   synchronized Job start(Starter starter) throws IOException, InterruptedException {
-    witness = startWitness();
+    Witnesses started = new Witnesses();
+    witnesses = started;
     job = starter.start();
+    mayHaveMissedIt = started.inGroup().isSignalled();
     return job;
   }
 
@@ -55,12 +75,25 @@ final class JobSignals implements AutoCloseable {
     Job start() throws IOException, InterruptedException;
   }
 
+  /** Which processes the stop signal of this process has reached. Call it after {@link #start}. */
+  synchronized Job.Reach reachOfStop() throws InterruptedException {
+    Witnesses now = witnesses;
+    if (now == null || mayHaveMissedIt || !now.inGroup().isSignalledWithin(UNTIL_GROUP)) {
+      return Job.Reach.NONE;
+    }
+    return now.outsideGroup().isSignalledWithin(UNTIL_ALL) ? Job.Reach.ALL : Job.Reach.GROUP;
+  }
+
+  /** Whether this process has been signalled with its group, and has yet to act on it. */
+  boolean isGroupSignalled() {
+    Witnesses now = witnesses;
+    return now != null && now.inGroup().isSignalled();
+  }
+
   @Override
   public synchronized void close() {
     formerHandlers.forEach(Runnable::run);
-    if (witness != null) {
-      witness.destroy();
-    }
+    closeWitnesses();
   }
 
   /** False if the signal is meant for this process. */
@@ -68,34 +101,23 @@ final class JobSignals implements AutoCloseable {
     if (job == null) {
       return false;
     }
-    boolean sentToGroup = witness != null && !echoes(witness);
-    if (sentToGroup) {
-      witness = startWitness();
+    boolean sentToGroup = isGroupSignalled();
+    if (name.equals("INT") && !(sentToGroup && hasTerminal())) {
+      return false;
     }
-    if (name.equals("INT")) {
-      return sentToGroup && hasTerminal();
+    if (sentToGroup) {
+      closeWitnesses();
+      witnesses = new Witnesses();
+      mayHaveMissedIt = false;
     }
     return sentToGroup || job.signal(name);
   }
 
-  private static @Nullable Process startWitness() {
-    for (int attempt = 0; attempt < WITNESS_STARTS_MAX; attempt++) {
-      try {
-        return new ProcessBuilder("/bin/cat").redirectError(Redirect.DISCARD).start();
-      } catch (IOException failed) {
-        // The next signal to the group can kill it while it starts.
-      }
-    }
-    return null; // Without a cat, every signal counts as sent to this process alone.
-  }
-
-  private static boolean echoes(Process cat) {
-    try {
-      cat.getOutputStream().write('\n');
-      cat.getOutputStream().flush();
-      return cat.getInputStream().read() >= 0;
-    } catch (IOException killed) {
-      return false;
+  private void closeWitnesses() {
+    Witnesses former = witnesses;
+    witnesses = null;
+    if (former != null) {
+      former.close();
     }
   }
 

@@ -32,8 +32,14 @@ import picocli.CommandLine.Spec;
           + " with SIGQUIT blocked.",
       "",
       "SIGHUP, SIGUSR1, SIGUSR2 and a terminal's Ctrl-C are delivered to the"
-          + " command, and the lock is held until it exits. SIGTERM and any other"
-          + " SIGINT terminate the command in the same way as a lost lease.",
+          + " command, and the lock is held until it exits.",
+      "",
+      "SIGTERM and any other SIGINT stop the job, and the lock is held until it is gone. If only"
+          + " 'holdfast lock' gets the signal, the job is terminated as after a lost lease, but see"
+          + " --stop-command-first. If the command gets it too, as from timeout or systemd, it is not"
+          + " repeated: the job has --grace to finish (10s if that is forever), and is then"
+          + " terminated. On Linux, processes that the signal missed receive SIGTERM when the"
+          + " command exits. A lost lease and --max-hold cut these waits short.",
       "",
       "If the lease is lost, the command and its descendants receive SIGTERM,"
           + " then SIGKILL after --grace; the next holder may already be running. On"
@@ -76,7 +82,6 @@ import picocli.CommandLine.Spec;
     })
 final class LockCommand implements Callable<Integer> {
   private static final Duration KEEP_MAX = Duration.ofMillis(Limits.KEEP_MILLIS_MAX);
-  private static final Duration CHILDREN_WAIT_DEFAULT = Duration.ofSeconds(10);
 
   @Spec private CommandSpec spec;
   @Mixin private JobRunner runner;
@@ -110,6 +115,7 @@ final class LockCommand implements Callable<Integer> {
   private Duration childrenWait = Duration.ZERO;
 
   @Mixin private JobExitCodes exitCodes;
+  @Mixin private WaitNotice notice;
   @ArgGroup private LockMode mode = new LockMode();
 
   @Override
@@ -121,7 +127,7 @@ final class LockCommand implements Callable<Integer> {
       ClientLogLines.show(true);
     }
     if (period.isPresent() && !isGiven("--children-wait")) {
-      childrenWait = childrenWait(runner.grace());
+      childrenWait = Job.untilSigterm(runner.grace());
     }
     // Scripts rely on this command to terminate their helpers, so that is no failure here.
     JobAttempt.Rules rules = new JobAttempt.Rules(childrenWait, false, keepFor, keepAfterFailure);
@@ -131,18 +137,18 @@ final class LockCommand implements Callable<Integer> {
         output,
         (wanted, attempt) -> {
           Optional<Lease> lease =
-              period.isPresent()
-                  ? acquire(runner.periodOptions().apply(wanted, period.get()), output)
-                  : acquire(inMode(wanted), output);
+              notice.during(
+                  runner.lock(),
+                  runner.connection(),
+                  output::say,
+                  () ->
+                      period.isPresent()
+                          ? acquire(runner.periodOptions().apply(wanted, period.get()), output)
+                          : acquire(inMode(wanted), output));
           return lease.isPresent()
               ? exitCode(attempt.apply(lease.get()).run().exitCode(), period.isPresent(), output)
               : exitCodes.ofSkip();
         });
-  }
-
-  /** An unlimited grace only rules out SIGKILL. A helper must still get its SIGTERM. */
-  static Duration childrenWait(Duration grace) {
-    return grace.equals(Durations.FOREVER) ? CHILDREN_WAIT_DEFAULT : grace;
   }
 
   private void checkOptions(boolean hasPeriod, JobOutput output) {

@@ -47,6 +47,17 @@ final class LockUsers {
     }
   }
 
+  /** One holder, as a part of a sentence. */
+  static String describe(Holder holder) {
+    return "%s session %d (%s), owner %s, token %d"
+        .formatted(
+            heldBy(holder),
+            holder.session(),
+            clientOf(holder.client()),
+            holder.owner(),
+            holder.token().value());
+  }
+
   /** A cached hold may not be in use. */
   static String heldBy(Holder holder) {
     return holder.cached() ? "cached by" : "held by";

@@ -39,6 +39,7 @@ import picocli.CommandLine.ParseResult;
       AcquireCommand.class,
       ReleaseCommand.class,
       RenewCommand.class,
+      WithdrawCommand.class,
       StatusCommand.class,
       TopCommand.class,
       ListCommands.Locks.class,

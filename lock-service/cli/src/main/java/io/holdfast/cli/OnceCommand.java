@@ -59,9 +59,6 @@ import picocli.CommandLine.Spec;
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the arguments
 final class OnceCommand implements Callable<Integer> {
-  /** The launcher sets this property if standard error is a terminal. */
-  private static final String TERMINAL = "holdfast.terminal";
-
   private static final Duration DEFAULT_WAIT_MAX = Duration.ofDays(1);
 
   @Spec private CommandSpec spec;
@@ -95,7 +92,7 @@ final class OnceCommand implements Callable<Integer> {
     if (problem != null) {
       throw runner.usage("name the job before its command; '" + runner.lock() + "' " + problem);
     }
-    boolean atTerminal = Boolean.getBoolean(TERMINAL);
+    boolean atTerminal = Boolean.getBoolean(WaitNotice.TERMINAL);
     PrintWriter err = spec.commandLine().getErr();
     JobOutput output =
         atTerminal ? JobOutput.immediate(err) : JobOutput.deferred(err, runner.lock());
@@ -151,7 +148,7 @@ final class OnceCommand implements Callable<Integer> {
                     : "up to " + Durations.rounded(left),
                 runner.periodOptions().format(period.beginning()),
                 runner.lock(),
-                String.join(",", runner.endpoints())));
+                String.join(",", runner.connection().addresses())));
     return runner.inSession(
         "holdfast once",
         new JobAttempt.Rules(childrenWait, true, Duration.ZERO, false),

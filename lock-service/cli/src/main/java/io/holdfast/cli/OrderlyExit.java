@@ -2,10 +2,10 @@ package io.holdfast.cli;
 
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,25 +14,41 @@ import org.jspecify.annotations.Nullable;
  * starts, and the methods here do not return: the process is about to end with the signal's code.
  */
 final class OrderlyExit {
-  /** If the service is away for longer, the session ends with its TTL. */
-  private static final long CLOSE_SECONDS_MAX = 3;
+  /** How long the JVM may take to start the hook for a signal that it has received. */
+  private static final Duration DISPATCH_MAX = Duration.ofSeconds(2);
+
+  private static final long DISPATCH_POLL_MILLIS = 10;
 
   private final Thread hook;
+  private final Runnable afterClose;
 
   // All guarded by this.
-  private Consumer<Job> afterJob = ended -> {};
+  private Stop stop = Job::end;
   private @Nullable Job job;
   private boolean signalled;
 
-  OrderlyExit(HoldfastClient client, Runnable report) {
-    hook = new Thread(() -> leave(client, report), "end-command");
+  /** Ends a job after a signal. */
+  interface Stop {
+    void apply(Job job) throws InterruptedException;
+  }
+
+  /**
+   * @param report runs after a signal, when the job is gone
+   * @param afterClose runs on every exit, when the client has had its time to close
+   */
+  OrderlyExit(HoldfastClient client, Runnable report, Runnable afterClose) {
+    this.hook = new Thread(() -> leave(client, report), "end-command");
+    this.afterClose = afterClose;
   }
 
   synchronized void install() throws InterruptedException {
     changeHooks(() -> Runtime.getRuntime().addShutdownHook(hook));
   }
 
+  /** Call it when the client is closed. */
   synchronized void remove() throws InterruptedException {
+    stayIfSignalled();
+    afterClose.run();
     changeHooks(() -> Runtime.getRuntime().removeShutdownHook(hook));
   }
 
@@ -48,17 +64,14 @@ final class OrderlyExit {
   /**
    * As {@link Job#start}.
    *
-   * @param afterSignal runs once a signal has ended the job, before the session ends
+   * @param afterSignal ends the job, before the session ends
    */
   synchronized Job start(
-      List<String> command,
-      Map<String, String> variables,
-      Job.Terms terms,
-      Consumer<Job> afterSignal)
+      List<String> command, Map<String, String> variables, Job.Terms terms, Stop afterSignal)
       throws IOException, InterruptedException {
     stayIfSignalled();
     job = Job.start(command, variables, terms);
-    afterJob = afterSignal;
+    stop = afterSignal;
     return job;
   }
 
@@ -69,15 +82,24 @@ final class OrderlyExit {
     }
   }
 
+  /** As {@link #stayIfSignalled}, but first waits for a signal that is known to be on its way. */
+  synchronized void stayIfSignalledWhile(BooleanSupplier isOnItsWay) throws InterruptedException {
+    long deadline = System.nanoTime() + DISPATCH_MAX.toNanos();
+    while (!signalled && isOnItsWay.getAsBoolean() && System.nanoTime() - deadline < 0) {
+      wait(DISPATCH_POLL_MILLIS);
+    }
+    stayIfSignalled();
+  }
+
   private synchronized void leave(HoldfastClient client, Runnable report) {
     signalled = true;
     try {
       if (job != null) {
-        job.end();
-        afterJob.accept(job);
+        stop.apply(job);
       }
       report.run();
-      client.closeAsync().completeOnTimeout(null, CLOSE_SECONDS_MAX, TimeUnit.SECONDS).join();
+      CleanUp.attempt(client::close);
+      afterClose.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // The job may still run, so the lock stays.
     }

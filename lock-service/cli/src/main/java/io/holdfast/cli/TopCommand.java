@@ -85,7 +85,7 @@ final class TopCommand implements Callable<Integer> {
       String picture = picture(admin);
       out.print(once ? picture : CLEAR + picture);
       out.flush();
-    } while (!once && !ended.await(every.toMillis(), TimeUnit.MILLISECONDS));
+    } while (!once && !ended.await(TimeUnit.MILLISECONDS.convert(every), TimeUnit.MILLISECONDS));
     return ExitCodes.OK;
   }
 

@@ -288,8 +288,8 @@ class OnceTest {
 
   @Test
   void anUnlimitedGraceDoesNotLetAHelperKeepTheLock() {
-    assertThat(LockCommand.childrenWait(Durations.FOREVER)).hasSeconds(10);
-    assertThat(LockCommand.childrenWait(Duration.ofHours(1))).hasHours(1);
+    assertThat(Job.untilSigterm(Durations.FOREVER)).hasSeconds(10);
+    assertThat(Job.untilSigterm(Duration.ofHours(1))).hasHours(1);
   }
 
   @Test

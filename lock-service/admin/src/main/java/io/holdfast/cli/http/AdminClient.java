@@ -2,6 +2,7 @@ package io.holdfast.cli.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.api.Grant;
 import io.holdfast.api.JobFilter;
 import io.holdfast.api.JobRow;
 import io.holdfast.api.LockMode;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,6 +39,13 @@ public final class AdminClient {
 
   /** The longest that the service holds one request of a waiting acquire. */
   private static final long POLL_MILLIS_MAX = 30_000;
+
+  /** Above every token that a cluster grants. */
+  private static final long NO_TOKEN = Long.MAX_VALUE;
+
+  /** The hold has ended, or {@code cancel} repeats the refusal that the acquire got. */
+  private static final Set<String> NOTHING_HELD =
+      Set.of("session-expired", "not-holder", "kind-mismatch", "limit-mismatch", "deadlock");
 
   /** Many sessions need several entries of the log. */
   private static final Duration ALL_OF_A_PRINCIPAL = Duration.ofMinutes(5);
@@ -344,9 +353,57 @@ public final class AdminClient {
     return call("POST", HttpApi.lockPath(acquire.lock()) + "/acquire", body, longest, Reply.class);
   }
 
+  /**
+   * Undoes one acquire, whether it is still in flight, queued or granted. The session's other
+   * requests and holds stay. May be repeated.
+   */
+  public void withdraw(String lock, long session, String owner, UUID requestId)
+      throws InterruptedException {
+    try {
+      if (useUp(requestId, lock, session, owner)) {
+        return;
+      }
+      ObjectNode body = withRequestId(requestId).put("session", session);
+      String path = HttpApi.lockPath(lock) + "/cancel";
+      for (Grant late : post(path, body, Reply.WaitCancelled.class).reply().grants()) {
+        release(late.lock(), session, owner, late.token());
+      }
+    } catch (Problem problem) {
+      if (!NOTHING_HELD.contains(problem.code())) {
+        throw problem;
+      }
+    }
+  }
+
+  /**
+   * A cancellation can overtake its acquire. So this first takes the id for a release that changes
+   * nothing, after which a late acquire is refused.
+   *
+   * @return false if the acquire has run already
+   */
+  private boolean useUp(UUID requestId, String lock, long session, String owner)
+      throws InterruptedException {
+    try {
+      release(requestId, lock, session, owner, NO_TOKEN);
+      return true;
+    } catch (Problem problem) {
+      return switch (problem.code()) {
+        case "not-holder", "request-too-old" -> true;
+        case "invalid-request" -> false;
+        default -> throw problem;
+      };
+    }
+  }
+
   public Response<Reply.Released> release(String lock, long session, String owner, long token)
       throws InterruptedException {
-    ObjectNode body = withRequestId().put("session", session);
+    return release(UUID.randomUUID(), lock, session, owner, token);
+  }
+
+  private Response<Reply.Released> release(
+      UUID requestId, String lock, long session, String owner, long token)
+      throws InterruptedException {
+    ObjectNode body = withRequestId(requestId).put("session", session);
     body.put("owner", owner).put("token", token);
     return post(HttpApi.lockPath(lock) + "/release", body, Reply.Released.class);
   }
@@ -405,7 +462,11 @@ public final class AdminClient {
   }
 
   private static ObjectNode withRequestId() {
-    return HttpApi.object().put("requestId", UUID.randomUUID().toString());
+    return withRequestId(UUID.randomUUID());
+  }
+
+  private static ObjectNode withRequestId(UUID id) {
+    return HttpApi.object().put("requestId", id.toString());
   }
 
   private static String withReason(String path, @Nullable String reason) {

@@ -188,7 +188,7 @@ public final class HttpApi {
           return question.ask(endpoint, timeUntil(deadline));
         } catch (Problem problem) {
           if (problem.kind() == Problem.Kind.REFUSED) {
-            throw problem;
+            throw mayHaveTakenEffect ? problem.afterUnknownAttempt() : problem;
           }
           answering = null;
           mayHaveTakenEffect |= changes && problem.kind() == Problem.Kind.OUTCOME_UNKNOWN;

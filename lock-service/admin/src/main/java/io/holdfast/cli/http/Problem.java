@@ -25,6 +25,7 @@ public final class Problem extends RuntimeException {
   private final String code;
   private final String field;
   private final String detail;
+  private boolean followsUnknownAttempt;
 
   public Problem(Kind kind, String message) {
     this(kind, "", "", message);
@@ -72,6 +73,16 @@ public final class Problem extends RuntimeException {
   /** The message without the error's code. */
   public String detail() {
     return detail;
+  }
+
+  Problem afterUnknownAttempt() {
+    followsUnknownAttempt = true;
+    return this;
+  }
+
+  /** Also true of a refusal if an earlier attempt of the same request got no answer. */
+  public boolean mayHaveTakenEffect() {
+    return kind == Kind.OUTCOME_UNKNOWN || followsUnknownAttempt;
   }
 
   public Kind kind() {

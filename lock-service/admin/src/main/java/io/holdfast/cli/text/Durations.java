@@ -60,6 +60,10 @@ public final class Durations implements ITypeConverter<Duration> {
     return text.toString();
   }
 
+  public static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
+  }
+
   /** The value of {@code waitMillis} in a request. */
   public static long waitMillis(Duration wait) {
     return wait.equals(FOREVER) ? -1 : wait.toMillis();

@@ -1,0 +1,65 @@
+package io.holdfast.cli;
+
+import static io.holdfast.fixtures.Waits.await;
+
+import io.holdfast.cli.cluster.RunningJava;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** A command in a process group of its own and without a terminal, as under a supervisor. */
+final class CommandProcess implements AutoCloseable {
+  private final Path output;
+  private final Process process;
+
+  CommandProcess(Path folder, Map<String, String> variables, List<String> arguments)
+      throws IOException {
+    output = Files.createTempFile(folder, "output", "");
+    ProcessBuilder builder = builder(arguments).redirectErrorStream(true);
+    builder.environment().putAll(variables);
+    process = builder.redirectOutput(output.toFile()).start();
+  }
+
+  /** The build may run under nohup or in the background, where HUP or INT is ignored. */
+  static ProcessBuilder builder(List<String> arguments) {
+    List<String> line = new ArrayList<>(List.of("env", "--default-signal", "setsid"));
+    line.addAll(List.of(RunningJava.program(), "-XX:TieredStopAtLevel=1"));
+    line.addAll(RunningJava.classOptions());
+    line.add(Main.class.getName());
+    line.addAll(arguments);
+    return new ProcessBuilder(line);
+  }
+
+  Process process() {
+    return process;
+  }
+
+  /** Standard output and standard error so far. */
+  String output() throws IOException {
+    return Files.readString(output);
+  }
+
+  void awaitOutput(String text) {
+    await(text).until(this::output, it -> it.contains(text));
+  }
+
+  void signal(String name) throws Exception {
+    ClusterTest.signal(name, process.pid());
+  }
+
+  void signalGroup(String name) throws Exception {
+    ClusterTest.signal(name, -process.pid());
+  }
+
+  int awaitExit() throws InterruptedException {
+    return process.waitFor();
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly();
+  }
+}
