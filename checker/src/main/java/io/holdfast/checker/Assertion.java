@@ -5,6 +5,7 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note;
 import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Models;
 import io.holdfast.checker.report.HtmlReport;
 import io.holdfast.checker.report.ReportContext;
 import io.holdfast.checker.verdict.Conclusion;
@@ -58,6 +59,9 @@ final class Assertion {
     if (failure != null) {
       List<String> lines = new ArrayList<>();
       Futures.advice(recorded).ifPresent(lines::add);
+      if (!Models.isBuiltIn(model)) {
+        ChangedValues.advice(recorded).ifPresent(lines::add);
+      }
       lines.add(failure.headline());
       lines.addAll(explanation());
       notes.forEach(note -> lines.add("note: " + note));

@@ -58,7 +58,7 @@ final class Readings {
     if (all.stream().allMatch(one -> one.is(first.verdict().conclusion()))) {
       Checked shown =
           all.stream().filter(one -> one.review().warning().isPresent()).findFirst().orElse(first);
-      return new Judgement(shown.verdict(), shown.review(), Optional.empty(), true);
+      return new Judgement(shown.verdict(), warnedOfNil(shown), Optional.empty(), true);
     }
     Optional<Checked> valid = find(all, Conclusion.VALID);
     Optional<Checked> invalid = find(all, Conclusion.INVALID);
@@ -80,6 +80,35 @@ final class Readings {
         shown.review(),
         Optional.of(text),
         convicted || shown.is(Conclusion.UNKNOWN));
+  }
+
+  /**
+   * Knossos's users rely on the exit code, so a violation among skipped reads is only a warning.
+   */
+  private Review warnedOfNil(Checked checked) {
+    Review review = checked.review();
+    if (!checked.is(Conclusion.VALID) || review.warning().isPresent()) {
+      return review;
+    }
+    try {
+      return review
+          .withNilAsValue()
+          .map(it -> check.apply(it.formOf(model), it.history(), warningDeadline(checked)))
+          .filter(it -> it.conclusion() == Conclusion.INVALID)
+          .map(invalid -> review.withNilWarning())
+          .orElse(review);
+    } catch (RuntimeException rejected) {
+      // A user's model need not expect the reads that were skipped.
+      if (Models.isBuiltIn(model) && !(rejected instanceof HistoryException)) {
+        throw rejected;
+      }
+      return review;
+    }
+  }
+
+  private Deadline warningDeadline(Checked valid) {
+    Duration limit = WARNING_TIME.plus(valid.verdict().elapsed().multipliedBy(WARNING_TIME_FACTOR));
+    return deadline.sooner(limit.toNanos());
   }
 
   private static Optional<Checked> find(List<Checked> all, Conclusion conclusion) {
@@ -165,12 +194,9 @@ final class Readings {
     Review review = valid.review();
     boolean strict =
         review.isTokenless() && !review.options().infersMeanings() && wasInvalid(review, valid);
-    Duration limit = WARNING_TIME.plus(valid.verdict().elapsed().multipliedBy(WARNING_TIME_FACTOR));
     Verdict other =
         check.apply(
-            review.formOf(model),
-            seconds.history(),
-            strict ? deadline : deadline.sooner(limit.toNanos()));
+            review.formOf(model), seconds.history(), strict ? deadline : warningDeadline(valid));
     if (other.conclusion() == Conclusion.VALID) {
       return List.of(valid);
     }

@@ -4,9 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.holdfast.checker.input.ReadOptions;
 import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Step;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +48,36 @@ class RecorderMessagesTest {
 
     assertThatThrownBy(() -> recorder.assertLinearizable(SUM))
         .hasMessageContaining("add 5 returned 5");
+  }
+
+  @Test
+  void resultThatChangedAfterItsCallIsNamed() {
+    List<Integer> live = new ArrayList<>(List.of(1));
+    recorder.call("bytes", () -> new byte[] {1, 2});
+    recorder.call("list", () -> Collections.unmodifiableList(live));
+    Model<Integer> refusing = Model.of(0, (state, op) -> Step.expect(op, "other", state));
+    assertThatThrownBy(() -> recorder.assertLinearizable(refusing))
+        .hasMessageNotContaining("has changed");
+
+    live.add(2);
+
+    assertThatThrownBy(() -> recorder.assertLinearizable(refusing))
+        .hasMessageStartingWith("the result of list was [1] at its call, and has changed since");
+  }
+
+  @Test
+  void lostWriteThatShowsAsNilIsAWarningThatNamesItsOption() {
+    List<?> write = List.of(List.of("w", 1, 2));
+    List<?> read = List.of(Arrays.asList("r", 1, null));
+    recorder.call("txn", write, () -> write);
+    recorder.call("txn", read, () -> read);
+    Model<?> model = Models.named("multi-register");
+    ReadOptions strict = new ReadOptions(Optional.empty(), Optional.empty(), Optional.of(true));
+
+    assertThat(Printed.by(() -> recorder.assertLinearizable(model)).err())
+        .contains("is invalid. ReadOptions.strict");
+    assertThatThrownBy(() -> recorder.assertLinearizable(model, CheckOptions.defaults(), strict))
+        .hasMessageContaining("not linearizable");
   }
 
   @Test

@@ -31,6 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,9 @@ public final class CheckCommand {
       out.print(Arguments.usage());
       return VALID;
     }
-    command = "holdfast check " + String.join(" ", words);
+    command =
+        "holdfast check "
+            + Stream.of(words).map(CheckCommand::quoted).collect(Collectors.joining(" "));
     List<Path> files = new ArrayList<>();
     for (Path path : arguments.paths) {
       try {
@@ -308,6 +311,11 @@ public final class CheckCommand {
     } finally {
       progress.finish();
     }
+  }
+
+  /** The word as a POSIX shell must be given it. */
+  private static String quoted(String word) {
+    return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   private void writeReport(Path target, Checked result, Model<?> model, History history) {

@@ -66,7 +66,7 @@ final class TextOutput {
               + basis.counts().text());
     }
     for (Note note : basis.notes()) {
-      if (note.kind() == Note.Kind.ASSUMED_TTL_UNIT) {
+      if (note.kind() == Note.Kind.ASSUMED_TTL_UNIT || note.kind() == Note.Kind.SKIPPED_NIL) {
         lines.add(1, "  warning: " + note.text());
       } else {
         lines.add("  note: " + note.text());

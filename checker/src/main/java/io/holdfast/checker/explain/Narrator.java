@@ -130,12 +130,16 @@ public final class Narrator {
   private String time(int id, long nanos) {
     long duration = history.returnedNanos(id) - history.invokedNanos(id);
     return !isBrief && (needsNanos || (duration > 0 && duration < NANOS_PER_MICRO))
-        ? BigDecimal.valueOf(nanos - start, 9).toPlainString() + " s"
+        ? history.dateOf(nanos).orElse(BigDecimal.valueOf(nanos - start, 9).toPlainString() + " s")
         : time(nanos);
   }
 
-  /** A point in time, counted from the origin of the history. */
+  /** A point in time: its date if the history has dates, or else counted from the origin. */
   public String time(long nanos) {
+    return history.dateOf(nanos).orElseGet(() -> sinceOrigin(nanos));
+  }
+
+  private String sinceOrigin(long nanos) {
     if (isBrief) {
       return nanos - start + " ns";
     }

@@ -1,8 +1,11 @@
 package io.holdfast.checker.history;
 
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.RandomAccess;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -70,6 +73,12 @@ public final class History {
   /** What {@link #withSource} was given; {@code null} if the history has no source. */
   public @Nullable Function<UnaryOperator<String>, History> source() {
     return source;
+  }
+
+  /** This time as an ISO 8601 date; empty unless the history was recorded with dates. */
+  public Optional<String> dateOf(long nanos) {
+    return Optional.ofNullable(columns.timeZero)
+        .map(zero -> DateTimeFormatter.ISO_DATE_TIME.format(zero.plus(nanos, ChronoUnit.NANOS)));
   }
 
   /** Whether a read of {@code null} in a transaction is an observation rather than a wildcard. */

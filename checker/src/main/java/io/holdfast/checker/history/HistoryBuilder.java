@@ -1,6 +1,7 @@
 package io.holdfast.checker.history;
 
 import java.nio.charset.StandardCharsets;
+import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -68,6 +69,7 @@ public final class HistoryBuilder {
   boolean disordered;
 
   boolean checksNilInTransactions;
+  @Nullable Temporal timeZero;
 
   /** The columns that still belong to a history. */
   final Set<Column> borrowed = EnumSet.noneOf(Column.class);
@@ -108,6 +110,7 @@ public final class HistoryBuilder {
     timed = from.timed;
     disordered = from.disordered;
     checksNilInTransactions = from.checksNilInTransactions;
+    timeZero = from.timeZero;
     functions = from.functions;
     recordedFunctions = from.recordedFunctions;
     recordedFunctionIds = from.recordedFunctionIds;
@@ -128,6 +131,15 @@ public final class HistoryBuilder {
   /** Makes a read of {@code null} in a transaction an observation instead of a wildcard. */
   public void checkNilInTransactions() {
     checksNilInTransactions = true;
+  }
+
+  /**
+   * Makes explanations show dates instead of seconds.
+   *
+   * @param zero the date and time for which the time 0 stands, with or without an offset
+   */
+  public void countFrom(Temporal zero) {
+    timeZero = zero;
   }
 
   /** The columns that a draft rewrites. */

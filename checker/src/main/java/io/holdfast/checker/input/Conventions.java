@@ -27,6 +27,7 @@ final class Conventions {
   private final History recorded;
   private final Draft draft;
   private final Notes notes;
+  private final boolean checksNil;
   private final Map<Long, Integer> lastOfClient = new HashMap<>();
 
   Conventions(Pass pass, Draft draft) {
@@ -34,6 +35,7 @@ final class Conventions {
     recorded = recording.history;
     this.draft = draft;
     notes = pass.notes;
+    checksNil = pass.checksNil;
   }
 
   /**
@@ -146,7 +148,9 @@ final class Conventions {
       String function = draft.function(id);
       if (draft.outcome(id) == Outcome.OK) {
         effect = true;
-        if (!rules.judgesNilReads() && function.equals("read") && draft.output(id) == null) {
+        if (!(checksNil || rules.judgesNilReads())
+            && function.equals("read")
+            && draft.output(id) == null) {
           draft.dismiss(id);
           notes.add(Kind.NIL_READS, draft.returnedLine(id));
         } else if ((function.equals("write") || function.equals("put"))

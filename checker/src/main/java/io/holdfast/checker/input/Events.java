@@ -11,6 +11,7 @@ import io.holdfast.checker.history.ValueSlot;
 import io.holdfast.checker.model.Functions;
 import java.math.BigDecimal;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -118,7 +119,13 @@ final class Events {
   private int invoke(long process, long time) {
     String function = function();
     if (function == null) {
-      throw new HistoryException("an invocation without \"f\"; expected the function's name");
+      // Elle's histories may have no function, because each operation is a transaction.
+      boolean hasSteps =
+          fields.get(Field.VALUE) instanceof List<?> steps
+              && steps.stream().anyMatch(List.class::isInstance);
+      throw new HistoryException(
+          "an invocation without \"f\"; expected the function's name"
+              + (hasSteps ? ", such as txn; check list-append transactions with Elle" : ""));
     }
     slot.setParsed(fields.recorded(Field.VALUE));
     int key = builder.keyId(Objects.toString(fields.get(Field.KEY), ""));

@@ -150,6 +150,8 @@ public record Note(Kind kind, long count, String text) {
     UNITS("$examples"),
     /** A valid verdict that does not hold, or could not be confirmed, if bare TTLs are seconds. */
     ASSUMED_TTL_UNIT("$examples"),
+    /** The history is valid, but would be invalid if its reads of nil were checked. */
+    SKIPPED_NIL("$examples"),
     /** Times were read as decimals, although each of their dots may separate thousands. */
     GROUPED_TIMES(
         "times such as 1.200 are read as decimals$line; if the dot separates thousands, remove it,"

@@ -26,6 +26,9 @@ final class Pass {
   /** Whether no TTL relies on the default unit. */
   boolean ttlsStated;
 
+  /** Whether every read of nil is an observation, whatever the format's rules say. */
+  boolean checksNil;
+
   Pass(Recording recording, ReadOptions options, ReadOptions given) {
     this.recording = recording;
     this.given = given;

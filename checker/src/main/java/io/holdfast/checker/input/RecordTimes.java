@@ -11,9 +11,11 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.Temporal;
 import java.time.temporal.TemporalAccessor;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,9 @@ final class RecordTimes {
   private long unitNanos = -1;
   private boolean fractions;
   private @Nullable BigDecimal earliest;
+
+  /** The earliest time as it was written, if the times are dates. */
+  private @Nullable Temporal earliestDate;
 
   private static final class Iso {
     private static final DateTimeFormatter FORMAT =
@@ -83,8 +88,17 @@ final class RecordTimes {
     agree(fields, field, zoned ? "a time with an offset" : "a time without offset", SECOND_NANOS);
     Instant instant =
         zoned ? Instant.from(time) : LocalDateTime.from(time).toInstant(ZoneOffset.UTC);
-    return BigDecimal.valueOf(instant.getEpochSecond())
-        .add(BigDecimal.valueOf(instant.getNano(), 9));
+    BigDecimal seconds =
+        BigDecimal.valueOf(instant.getEpochSecond()).add(BigDecimal.valueOf(instant.getNano(), 9));
+    if (earliest == null || seconds.compareTo(earliest) < 0) {
+      earliestDate = (Temporal) time;
+    }
+    return seconds;
+  }
+
+  /** The date from which {@link #nanos} counts; empty if the times are numbers. */
+  Optional<Temporal> zero() {
+    return Optional.ofNullable(earliestDate);
   }
 
   private void agree(Fields fields, Field field, String written, long unit) {

@@ -266,6 +266,7 @@ final class Records {
           "no operation has a return time; expected a field \"return\"" + notes.unknownFields());
     }
     times.settle(recording);
+    times.zero().ifPresent(builder::countFrom);
     entries.sort(Comparator.<Entry, BigDecimal>comparing(it -> it.call).thenComparing(BY_RETURN));
     numberClients();
     PriorityQueue<Entry> open = new PriorityQueue<>(BY_RETURN.thenComparingInt(entry -> entry.id));

@@ -189,6 +189,28 @@ public final class Review {
                 .anyMatch(it -> it.input() instanceof Map || it.output() instanceof Map);
   }
 
+  /**
+   * The same reading in which nil is a value; empty if this one skips no read of nil. Only the
+   * checker may use this.
+   */
+  public Optional<Review> withNilAsValue() {
+    if (!allNotes().has(Note.Kind.NIL_READS) && !allNotes().has(Note.Kind.NIL_IN_TRANSACTIONS)) {
+      return Optional.empty();
+    }
+    Pass strict = new Pass(pass.recording, pass.options, pass.given);
+    strict.checksNil = true;
+    return Optional.of(new Review(model, strict));
+  }
+
+  /** The same reading with the warning that it is invalid {@link #withNilAsValue}. */
+  public Review withNilWarning() {
+    String option = pass.recording.format == null ? "ReadOptions.strict" : "--strict";
+    String text =
+        "this verdict skips reads of nil; if nil is a value, as in Elle, the history is invalid. %s shows the violation"
+            .formatted(option);
+    return withWarning(new Note(Note.Kind.SKIPPED_NIL, 1, text));
+  }
+
   /** The same reading with a {@link #warning}. Only the checker may use this. */
   public Review withWarning(Note note) {
     return new Review(this, note);
@@ -305,7 +327,8 @@ public final class Review {
       Contents contents = new Contents(draft, arranged, recording, builtIn);
       new Results(pass, draft, builtIn, contents).interpret();
       if (vocabulary.find("txn") != null) {
-        Transactions.complete(draft, arranged.checksNilInTransactions(), pass.notes);
+        boolean checksNil = pass.checksNil || pass.options.strict().orElse(false);
+        Transactions.complete(draft, checksNil || arranged.checksNilInTransactions(), pass.notes);
       }
     }
     if (!onlyLocks || !recording.beside.isEmpty()) {

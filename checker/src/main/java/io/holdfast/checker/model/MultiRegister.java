@@ -25,15 +25,19 @@ import org.jspecify.annotations.Nullable;
  * null}.
  */
 final class MultiRegister extends BuiltIn<Table> implements Overwriting<Table> {
+  private static final Form NO_APPENDS =
+      new Form(
+          "reads and writes of registers; check list-append transactions with Elle",
+          it -> !appends(it));
   private static final Form STEPS =
       new Form("a list of [\"read\" or \"write\", register, value]", MultiRegister::isTransaction);
   private static final Form RESULT =
       new Form(STEPS.expected(), it -> it == null || isTransaction(it));
   private static final Vocabulary VOCABULARY =
       new Vocabulary(
-          operation("txn", Returns.STEPS).taking(STEPS).giving(RESULT),
-          operation("read", Returns.STEPS, "get").taking(STEPS).giving(RESULT),
-          operation("write", Returns.STEPS, "put").taking(STEPS).giving(RESULT));
+          operation("txn", Returns.STEPS).taking(NO_APPENDS, STEPS).giving(RESULT),
+          operation("read", Returns.STEPS, "get").taking(NO_APPENDS, STEPS).giving(RESULT),
+          operation("write", Returns.STEPS, "put").taking(NO_APPENDS, STEPS).giving(RESULT));
 
   private static final Set<String> ACCESSES = Set.of("read", "r", "write", "w");
   private static final int SHOWN_MAX = 10;
@@ -165,6 +169,14 @@ final class MultiRegister extends BuiltIn<Table> implements Overwriting<Table> {
     return transaction(operation).stream()
         .map(item -> (List<?>) item)
         .anyMatch(access -> !isWrite(access) && access.get(2) == null);
+  }
+
+  private static boolean appends(@Nullable Object value) {
+    return value instanceof List<?> items
+        && items.stream()
+            .anyMatch(
+                it ->
+                    it instanceof List<?> step && !step.isEmpty() && "append".equals(step.get(0)));
   }
 
   private static boolean isTransaction(@Nullable Object value) {

@@ -29,6 +29,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -133,6 +134,10 @@ public final class HtmlReport {
     json.writeArrayFieldStart("facts");
     for (ReportContext.Fact fact : context.facts()) {
       writeRow(json, fact.name(), fact.value());
+    }
+    Optional<String> zero = history.dateOf(originNanos);
+    if (zero.isPresent()) {
+      writeRow(json, "Time 0 of the timeline", zero.get());
     }
     json.writeEndArray();
     json.writeStringField("warning", warning);

@@ -45,6 +45,11 @@ for (const [id, error, fields] of data.details) {
 const formatMoment = momentFormat(operations.flatMap((o) => [o.invoked, o.returned ?? o.invoked]), data.timed);
 const end = data.plots.slice * data.plots.ok.length;
 const bands = data.bands.map(([from, to, name, key]) => ({ from, to: to ?? Math.max(from, end), name, key }));
+// Operations are numbered in the order of their invocation, so a jump in the numbers is a stretch that was left out.
+const cuts = operations.slice(1).flatMap((o, at) => {
+  const missing = o.id - operations[at].id - 1;
+  return missing ? [{ from: operations[at].invoked, to: o.invoked, name: missing.toLocaleString("en") + " operations left out" }] : [];
+});
 const timeline = new Timeline(document.getElementById("timeline"), data.timed, showDetails);
 const plots = new Plots(data.plots, bands.filter((band) => !band.key), data.timed);
 let current = null;
@@ -78,11 +83,11 @@ function writeHead() {
     ...data.facts.map(([name, value]) =>
       element("tr", {}, element("th", { scope: "row", textContent: name }), element("td", { textContent: value })))
   );
-  document.getElementById("download-note").textContent =
-    data.operationsShown < data.operationCount
-      ? data.operationsShown.toLocaleString("en") + " of " + data.operationCount.toLocaleString("en") +
-        " operations are in this file: those around the violation, then the first ones"
-      : "all operations are in this file";
+  const cut = document.getElementById("cut");
+  cut.hidden = data.operationsShown === data.operationCount;
+  cut.textContent =
+    "This page has only " + data.operationsShown.toLocaleString("en") + " of the history's " +
+    data.operationCount.toLocaleString("en") + " operations: those around a violation, then the first ones.";
 }
 
 /** Shows an operation in the timeline below. */
@@ -236,7 +241,7 @@ function select(partition) {
   const whole = data.partitionCount === 1;
   const shown = operations.filter((o) => whole || o.key === partition.key);
   const own = bands.filter((band) => whole || !band.key || band.key === partition.key);
-  timeline.show(shown, contradicting(partition), partition.order || [], partition.story && accused(partition), own);
+  timeline.show(shown, contradicting(partition), partition.order || [], partition.story && accused(partition), own.concat(cuts));
   writeWhy(partition);
   writeEvidence(partition);
   showDetails(null);
@@ -249,19 +254,6 @@ function showFault() {
   } else {
     timeline.showStart();
   }
-}
-
-function saveHistory() {
-  const lines = [];
-  for (const o of operations) {
-    const base = { process: o.process, f: o.function, key: o.key, value: o.text };
-    lines.push({ ...base, type: "invoke", time: data.origin + o.invoked });
-    if (o.returned !== null) lines.push({ ...base, type: o.outcome === "unknown" ? "info" : o.outcome, time: data.origin + o.returned });
-  }
-  lines.sort((a, b) => a.time - b.time);
-  const text = lines.map((line, index) => JSON.stringify({ ...line, index })).join("\n") + "\n";
-  const link = element("a", { href: URL.createObjectURL(new Blob([text], { type: "application/jsonl" })), download: "operations.jsonl" });
-  link.click();
 }
 
 function search(text) {
@@ -280,7 +272,6 @@ function listen() {
   on("search", "keydown", (event) => { if (event.key === "Enter") timeline.step(1); });
   on("key-filter", "input", (event) => writePartitions(event.target.value));
   on("key-select", "change", (event) => select(data.partitions[Number(event.target.value)]));
-  on("download", "click", saveHistory);
   document.addEventListener("keydown", (event) => {
     if (event.target.matches("input[type=search], select") || event.ctrlKey || event.metaKey || event.altKey) {
       if (event.key === "Escape") event.target.blur();

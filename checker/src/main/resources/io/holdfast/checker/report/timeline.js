@@ -338,7 +338,8 @@ class Timeline {
     const visible = this.worthDrawing(overlapping);
     const hidden = overlapping.length - visible.length;
     document.getElementById("in-view").textContent =
-      visible.length + " of " + this.operations.length + " operations in view" +
+      visible.length + " of " + this.operations.length + " operations" +
+      (document.getElementById("cut").hidden ? "" : " of this page") + " in view" +
       (hidden ? "; " + hidden + " earlier of unknown outcome may still take effect (search for \"unknown\")" : "");
     this.stackLanes(visible);
     const context = prepareCanvas(this.canvas, this.height);

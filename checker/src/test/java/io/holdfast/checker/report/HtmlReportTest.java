@@ -3,11 +3,14 @@ package io.holdfast.checker.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.holdfast.checker.CheckOptions;
+import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
@@ -98,6 +101,7 @@ class HtmlReportTest {
         dynamicTest("keyboard, wheel and search move the timeline", this::timelineIsUsable),
         dynamicTest("every bar of a sparse run has its label", this::sparseRunIsLabelled),
         dynamicTest("close times differ, also since 1970", this::closeTimesDiffer),
+        dynamicTest("the timeline marks what the page leaves out", this::cutIsMarked),
         dynamicTest("no size of window makes the page scroll sideways", this::everySizeFits));
   }
 
@@ -211,6 +215,29 @@ class HtmlReportTest {
     browser.visit(write(builder.build(), valid("", 0)).toUri(), 1280, 900);
     assertThat(browser.evaluate("operationTable([0]).textContent"))
         .contains("11.538000010 s", "11.538000020 s");
+  }
+
+  private void cutIsMarked() throws Exception {
+    HistoryBuilder builder = new HistoryBuilder();
+    for (int i = 0; i < 30_000; i++) {
+      builder.invoke(0, "write", "", i, 10L * i);
+      builder.ok(0, null, 10L * i + 5);
+    }
+    builder.invoke(0, "read", "", null, 300_000);
+    builder.ok(0, 7, 300_005);
+    History history = builder.build();
+    Model<?> register = Models.named("register");
+    Verdict verdict = new LinearizabilityChecker(CheckOptions.defaults()).check(register, history);
+    Path file = folder.resolve("cut.html");
+    HtmlReport.write(file, history, verdict, register, new ReportContext("cut", "", List.of()));
+    Browser browser = browse();
+    assertThat(browser.evaluate("document.getElementById('cut').hidden")).isEqualTo("true");
+    browser.visit(file.toUri(), 1280, 900);
+    assertThat(browser.evaluate("document.getElementById('cut').innerText"))
+        .contains("only 12,000 of the history's 30,001");
+    assertThat(browser.evaluate("timeline.bands.map((band) => band.name).join()"))
+        .contains("18,001 operations left out");
+    assertThat(browser.complaints()).isEmpty();
   }
 
   private void everySizeFits() throws Exception {
