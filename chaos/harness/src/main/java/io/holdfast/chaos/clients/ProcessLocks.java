@@ -17,12 +17,10 @@ import io.holdfast.chaos.driver.OutcomeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -67,7 +65,7 @@ final class ProcessLocks implements LockDriver, CallControl, CallControl.Source 
   private final Gate network = new Gate();
   private final Map<Long, RemoteHold> holds = new HashMap<>();
   private final Map<Long, CompletableFuture<Optional<Hold>>> acquires = new HashMap<>();
-  private final Set<CompletableFuture<Void>> releases = new HashSet<>();
+  private final Map<Long, CompletableFuture<Void>> releases = new HashMap<>();
   private final AtomicInteger lostResponses = new AtomicInteger();
   private final Answers answers = new Answers();
   private List<String> peers = List.of();
@@ -377,7 +375,7 @@ final class ProcessLocks implements LockDriver, CallControl, CallControl.Source 
     crash();
     OutcomeException dead = unknown("client-killed", "the client died during the call");
     List.copyOf(acquires.values()).forEach(it -> it.completeExceptionally(dead));
-    List.copyOf(releases).forEach(it -> it.completeExceptionally(dead));
+    List.copyOf(releases.values()).forEach(it -> it.completeExceptionally(dead));
   }
 
   @Override
@@ -529,7 +527,7 @@ final class ProcessLocks implements LockDriver, CallControl, CallControl.Source 
         holds.remove(id, this);
         CompletableFuture<Void> result = new CompletableFuture<>();
         released = result;
-        releases.add(result);
+        releases.put(id, result);
         int lostBefore = lostResponses.get();
         var unused =
             process
@@ -537,7 +535,7 @@ final class ProcessLocks implements LockDriver, CallControl, CallControl.Source 
                 .answer()
                 .whenComplete(
                     (answer, failure) -> {
-                      loop.execute(() -> releases.remove(result));
+                      loop.execute(() -> releases.remove(id, result));
                       failIfResponseWasLost(lostBefore, result);
                       if (failure == null) {
                         note(Answers.Call.RELEASE, lock, answer);
