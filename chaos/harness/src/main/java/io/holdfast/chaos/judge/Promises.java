@@ -167,8 +167,18 @@ final class Promises {
     }
     return unchecked
         .why(promise, time -> meets(time, cell.fault()))
+        .or(() -> promise == Promise.LEASES ? afterStuckLock(cell.fault()) : Optional.empty())
         .map(why -> cellOf(promise, cell.fault(), Trial.none(why), longestMillis(cell.fault())))
         .orElse(cell);
+  }
+
+  private Optional<String> afterStuckLock(String fault) {
+    return breaches.stream()
+        .map(Breach::finding)
+        .filter(it -> it.check().equals(StuckLocks.NAME))
+        .filter(it -> meets(new Span(it.atMillis(), Long.MAX_VALUE), fault))
+        .findFirst()
+        .map(it -> "a lock was stuck by then, so the run did not wait to see whether others were");
   }
 
   /** Whether some of this time belongs to the row of the fault. */

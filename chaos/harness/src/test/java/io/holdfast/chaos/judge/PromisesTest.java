@@ -118,6 +118,26 @@ class PromisesTest extends WrittenRun {
   }
 
   @Test
+  void leasesHaveNotHeldAfterALockGotStuck() throws IOException {
+    recorder.invoke(5, "acquire", LOCK + "-stuck", null).ok(Value.lease(++token, 3_000));
+    for (long at = 0; at < 40_000; at += 1_000) {
+      grants(at, at + 1_000);
+      recorder.invoke(4, "acquire", LOCK + "-stuck", null).fail("NotInTime");
+    }
+    hold("1", 44, 120);
+    hold("1-lease.1", 44, 3);
+    answer("1", 50);
+    recorder
+        .invoke(3, "tryAcquire", "fault-holds/1-lease.1.1/held", null)
+        .ok(Value.lease(++token, 3_000));
+
+    RunRecord run = judged(around("kill", "1", 45, 49));
+
+    assertThat(cell(run, "exclusion", "kill")).startsWith("held");
+    assertThat(cell(run, "leases", "kill")).startsWith("not tested: a lock was stuck by then");
+  }
+
+  @Test
   void twoHoldersComeFirstWithEveryCallOnTheirLock() throws IOException {
     String lock = "fault-holds/1.1/held";
     recorder.invoke(1, "tryAcquire", LOCK, null).fail();
