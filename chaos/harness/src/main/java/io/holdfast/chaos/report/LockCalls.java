@@ -69,7 +69,9 @@ final class LockCalls {
                     .limit(CALLS_AFTER))
             .toArray();
     double to =
-        Arrays.stream(shown).mapToDouble(this::beginMillis).reduce(finding.atMillis(), Math::max);
+        Arrays.stream(shown)
+            .mapToDouble(this::beginMillis)
+            .reduce((double) finding.atMillis(), Math::max);
     List<Row> rows =
         Stream.concat(Arrays.stream(shown).mapToObj(id -> row(id, counterexample)), marks(from, to))
             .sorted(Comparator.comparingDouble(Row::atMillis))
