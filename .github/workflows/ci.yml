@@ -25,6 +25,7 @@ jobs:
           - chaos
           - packaging
           - examples
+          - cancellations
           - simulator
           - checker
           - compatibility

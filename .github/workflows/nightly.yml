@@ -98,6 +98,7 @@ jobs:
           - nightly-periods
           - nightly-elections
           - nightly-updates
+          - nightly-cancellations
           - nightly-machines
           - nightly-fault-defects
           - nightly-plain-defects

@@ -74,13 +74,14 @@ class Processes:
         self.stack = stack
         self.environment = dict(os.environ)
 
-    def start(self, log: str, command: list[str]) -> "subprocess.Popen[str]":
-        with open(self.directory / f"{log}.log", "a") as errors:
+    def start(self, log: str | None, command: list[str]) -> "subprocess.Popen[str]":
+        """Without a log, standard error is a pipe."""
+        with open(self.directory / f"{log}.log" if log else os.devnull, "a") as errors:
             process = subprocess.Popen(
                 command,
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
-                stderr=errors,
+                stderr=errors if log else subprocess.PIPE,
                 text=True,
                 env=self.environment,
                 start_new_session=True,

@@ -1,0 +1,101 @@
+// The Go host, whose protocol row.py describes.
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+
+	holdfast "github.com/holdfast/holdfast/lock-service/clients/go"
+)
+
+const workTime = 5 * time.Millisecond
+
+func nest(ctx context.Context, client *holdfast.Client, chain string, options ...holdfast.Option) error {
+	step, rest, _ := strings.Cut(chain, ",")
+	inside := func(ctx context.Context) error {
+		if rest != "" {
+			return nest(ctx, client, rest, options...)
+		}
+		select {
+		case <-time.After(workTime):
+			return nil
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	if names := strings.Split(step, "+"); len(names) > 1 {
+		return client.RunAll(ctx, names, func(ctx context.Context, _ *holdfast.Leases) error { return inside(ctx) }, options...)
+	}
+	return client.Run(ctx, step, func(ctx context.Context, _ *holdfast.Lease) error { return inside(ctx) }, options...)
+}
+
+func outcome(err error, expected ...error) string {
+	if err == nil {
+		return "done"
+	} else if errors.Is(err, holdfast.ErrDeadlock) {
+		return "deadlock"
+	}
+	for _, it := range expected {
+		if errors.Is(err, it) {
+			return "gave-up"
+		}
+	}
+	return err.Error()
+}
+
+func giveUp(ctx context.Context, client *holdfast.Client, way string, after time.Duration, chain string) string {
+	switch way {
+	case "cancel":
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		time.AfterFunc(after, cancel)
+		return outcome(nest(ctx, client, chain), context.Canceled)
+	case "limit":
+		ctx, cancel := context.WithTimeout(ctx, after)
+		defer cancel()
+		return outcome(nest(ctx, client, chain), context.DeadlineExceeded)
+	}
+	return outcome(nest(ctx, client, chain, holdfast.MaxHold(max(after, time.Millisecond))), holdfast.ErrLeaseLost, context.Canceled)
+}
+
+func answer(client *holdfast.Client, words []string) {
+	microseconds, err := strconv.Atoi(words[3])
+	if err != nil {
+		log.Fatal(err)
+	}
+	var first, second string
+	err = client.Run(context.Background(), words[1], func(ctx context.Context, _ *holdfast.Lease) error {
+		first = giveUp(ctx, client, words[2], time.Duration(microseconds)*time.Microsecond, words[4])
+		second = outcome(nest(ctx, client, words[5]))
+		return nil
+	})
+	if err != nil {
+		first = err.Error()
+	}
+	fmt.Println(words[0], first, second)
+}
+
+func main() {
+	var client *holdfast.Client
+	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+		if words := strings.Fields(lines.Text()); len(words) > 1 {
+			go answer(client, words)
+			continue
+		}
+		if client != nil {
+			client.Close()
+		}
+		var err error
+		if client, err = holdfast.FromEnvironment(holdfast.Config{TTL: time.Hour, Timeout: time.Minute}); err != nil {
+			log.Fatal(err)
+		}
+		fmt.Println(lines.Text())
+	}
+}

@@ -1,0 +1,277 @@
+"""Callers of every client give up at random moments, while three peers are paused and killed.
+
+In a round, the callers of each row compete for three locks, and for a fourth that a rival holds
+throughout. Afterwards nobody may wait for that one, and the rival must get all others. The clients
+still run then, and every TTL is an hour, so only their own withdrawals can have freed the locks.
+
+A seed repeats the calls and the faults. Its moments scale with the speed of the machine.
+"""
+
+import argparse
+import random
+import signal
+import sys
+import threading
+import time
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
+from functools import partial
+from itertools import cycle, islice
+from pathlib import Path
+from subprocess import TimeoutExpired
+from typing import Any, TypeVar
+
+from cluster import WAIT_SECONDS, Cluster, Processes, ask, until
+from commands import Command, Process
+from row import Call, Host, Row
+
+HERE = Path(__file__).resolve().parent
+R = TypeVar("R", bound=Row)
+
+# How soon after a round everything must be free.
+RIVAL_SECONDS = 10
+
+# For how long the callers run before a fault at most, and after it.
+CALM_SECONDS = 1
+
+# A caller goes on after a round while its row lacks an outcome, up to so many calls.
+CALLS_MAX = 50
+
+
+def rows_of(cluster: Cluster) -> dict[str, Callable[[str], Row]]:
+    def host(*command: str) -> Callable[[str], Row]:
+        return lambda name: Host(name, cluster, [*command, name])
+
+    class_path = f"{HERE}/target/classes:{(HERE / 'target/classpath').read_text()}"
+    options = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m", "-cp", class_path]
+    java = host("java", *options, "io.holdfast.cancellations.Host")
+    python = host(sys.executable, str(HERE / "python_host.py"))
+    return {
+        **dict.fromkeys(["java-blocking", "java-future", "java-as-lock", "spring"], java),
+        **dict.fromkeys(["python-threads", "python-asyncio"], python),
+        "go": host(str(cluster.processes.directory / "go-host")),
+        **dict.fromkeys(["lock", "once", "acquire"], lambda name: Command(name, cluster)),
+    }
+
+
+def draw_call(draw: random.Random, row: Row, caller: int, ordered: bool) -> Call:
+    """Stays within the manual's promise: an endless wait is named, and so are the holds around it.
+
+    The outer lock keeps the waiter's name alive. If contested, a cycle can span the first chain.
+    """
+
+    def chain(names: list[str], length: int, separator: str = ",") -> str:
+        chosen = draw.sample(names, length)
+        return separator.join(f"{row.name}/{it}" for it in (sorted(chosen) if ordered else chosen))
+
+    own = f"own-{caller}"
+    outer = draw.choice([own, own, "a"] if ordered else [own, "a", "b", "c"])
+    inner = [it for it in "abc" if it != outer]
+    way = draw.choice(["cancel", "cancel", "limit", "expire"])
+    if way == "expire":  # A maximum hold time does not end a wait.
+        first = chain(inner, draw.choice([1, 2]))
+    else:
+        first = chain([*inner, "z"], *draw.choice([(1, ","), (2, ","), (2, "+")]))
+    moment = round(row.moment(draw.random()) * 1e6) + 1
+    second = chain(inner, draw.choice([1, 2]) if outer == own else 1)
+    return Call(str(caller), f"{row.name}/{outer}", way, moment, first, second)
+
+
+class Rival:
+    """Holds the lock `z` of a row, over HTTP."""
+
+    def __init__(self, row: Row) -> None:
+        self._row = row
+        self._session = self._post("sessions", ttlMillis=3_600_000)["session"]
+        self._acquire("z")
+
+    def waiting(self) -> int:
+        return len(self._row.cluster.ask("GET", f"/v1/locks/{self._row.name}/z")["waiters"])
+
+    def take_all(self) -> None:
+        end = time.monotonic() + RIVAL_SECONDS
+        while count := self.waiting():
+            if time.monotonic() > end:
+                raise AssertionError(f"{count} requests still wait for the rival's lock")
+            time.sleep(0.05)
+        for lock in "a", "b", "c", *(f"own-{it}" for it in range(self._row.callers)):
+            self._acquire(lock)
+        self._row.cluster.ask("DELETE", f"/v1/sessions/{self._session}")
+
+    def _acquire(self, lock: str) -> None:
+        path = f"locks/{self._row.name}/{lock}"
+        terms = {"session": self._session, "requestId": lock, "waitMillis": RIVAL_SECONDS * 1000}
+        if "token" not in (answer := self._post(f"{path}/acquire", **terms)):
+            state = self._row.cluster.ask("GET", f"/v1/{path}")
+            raise AssertionError(f"the rival does not get '{lock}': {answer}; it is {state}")
+
+    def _post(self, path: str, **body: object) -> Any:
+        return ask(list(self._row.cluster.addresses.values()), "POST", f"/v1/{path}", body)
+
+
+@contextmanager
+def paused(cluster: Cluster, *peers: str) -> Iterator[None]:
+    for peer in peers:
+        cluster.peers[peer].send_signal(signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        for peer in peers:
+            cluster.peers[peer].send_signal(signal.SIGCONT)
+
+
+def pause_leader(cluster: Cluster, draw: random.Random) -> None:
+    """Twice: too briefly for an election, and then for long enough."""
+    for seconds in draw.uniform(0.1, 0.5), draw.uniform(2, 4):
+        with paused(cluster, until("a leader", cluster.leader)):
+            time.sleep(seconds)
+        time.sleep(draw.uniform(0, 1))
+
+
+FAULTS: dict[str, Callable[[Cluster, random.Random], None]] = {
+    "pause": pause_leader,
+    "kill": lambda cluster, _: cluster.kill_leader(),
+    "none": lambda *_: None,
+}
+
+
+def each(rows: Sequence[R], stage: str, step: Callable[[R], object]) -> None:
+    """Takes the rows that have not failed through a step, side by side."""
+
+    def attempt(row: R) -> None:
+        try:
+            if not row.failure:
+                step(row)
+        except (AssertionError, OSError, TimeoutExpired) as failure:
+            row.failure = f"{stage}: {failure}"
+
+    with ThreadPoolExecutor(len(rows) or 1) as threads:
+        list(threads.map(attempt, rows))
+
+
+def compete(seed: str, ordered: bool, over: threading.Event, row: Row) -> None:
+    def calls(caller: int) -> None:
+        draw, made = random.Random(f"{seed} {row.name} {caller}"), 0
+        while not over.is_set() or made < (CALLS_MAX if row.lacks(ordered) else row.calls_min):
+            made += 1
+            call = draw_call(draw, row, caller, ordered)
+            began = time.monotonic()
+            outcomes = row.run(call)
+            row.log(
+                f"{seed} {' '.join([*call.words(), *outcomes])} {time.monotonic() - began:.3f} s"
+            )
+            allowed = {"done"} if ordered else {"done", "deadlock"}
+            if outcomes[0] not in allowed | {"gave-up"} or not allowed.issuperset(outcomes[1:]):
+                raise AssertionError(f"{call} has ended with: {' '.join(outcomes)}")
+            row.count("calls", *outcomes)
+
+    with ThreadPoolExecutor(row.callers) as threads:
+        list(threads.map(calls, range(row.callers)))
+
+
+@contextmanager
+def against_rivals(cluster: Cluster, rows: Sequence[Row], stage: str) -> Iterator[dict[Row, Rival]]:
+    rivals: dict[Row, Rival] = {}
+    until("the cluster", cluster.is_ready)
+    each(rows, stage, lambda row: rivals.update({row: Rival(row)}))
+    each(rows, stage, lambda row: row.begin_round())
+    yield rivals
+    until("a leader", cluster.leader)
+    each(rows, stage, lambda row: rivals[row].take_all())
+
+
+def play_round(cluster: Cluster, rows: Sequence[Row], seed: str, ordered: bool, fault: str) -> None:
+    stage = f"round {seed} ({'ordered' if ordered else 'unordered'}, fault {fault})"
+    draw, over = random.Random(seed), threading.Event()
+    with against_rivals(cluster, rows, stage), ThreadPoolExecutor(1) as background:
+        competing = background.submit(each, rows, stage, partial(compete, seed, ordered, over))
+        try:
+            time.sleep(draw.choice([0, 1, 1]) * draw.uniform(0, CALM_SECONDS))
+            FAULTS[fault](cluster, draw)
+            time.sleep(CALM_SECONDS)
+        finally:
+            over.set()
+        competing.result()
+
+
+def stop_waiting(cluster: Cluster, rows: list[Command], outage: bool) -> None:
+    """Stops queued commands. Each must say how to clean up if, and only if, no peer answers.
+
+    The rounds accept that advice at any time, so they would pass a command that never withdraws.
+    """
+    stage = f"the stop {'during' if outage else 'without'} an outage"
+    waits: dict[Row, list[Process]] = {}
+
+    def queue(row: Command) -> None:
+        callers = "01" if row.name == "acquire" else "1"  # Also in a session that it was given.
+        waits[row] = [row.start(it, f"{row.name}/z", "--wait=1h") for it in callers]
+        until("the waits", lambda: rivals[row].waiting() == len(callers))
+
+    def stop(row: Command) -> None:
+        for process in waits[row]:
+            process.terminate()
+        for process in waits[row]:
+            process.wait(WAIT_SECONDS)
+
+    def clean_up(row: Command) -> None:
+        before = row.counts["cleaned-up"]
+        outcomes = [row.finish(it, f"{row.name}/z") for it in waits[row]]
+        advised = row.counts["cleaned-up"] - before
+        if set(outcomes) != {"gave-up"} or advised != (len(outcomes) if outage else 0):
+            raise AssertionError(f"{advised} commands have said how to clean up, of {outcomes}")
+
+    with against_rivals(cluster, rows, stage) as rivals:
+        each(rows, stage, queue)
+        with paused(cluster, *(cluster.peers if outage else ())):
+            each(rows, stage, stop)
+        each(rows, stage, clean_up)
+
+
+def report(rows: list[Row]) -> bool:
+    print("| Row | Calls | Gave up | Deadlocks reported | Cleaned up by hand | Result |")
+    for row in rows:
+        if missing := row.lacks(ordered=False):
+            row.failure = row.failure or f"all rounds: no call has ended as {missing}"
+        counts = (f"{row.counts[it]:,}" for it in ("calls", "gave-up", "deadlock", "cleaned-up"))
+        result = f"FAILED in {row.failure}" if row.failure else "ok"
+        print(f"| {row.name} | {' | '.join(counts)} | {result} |")
+    return not any(row.failure for row in rows)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="check", description=__doc__)
+    parser.add_argument("directory", type=Path, help=argparse.SUPPRESS)
+    parser.add_argument("--rows", nargs="+", metavar="ROW", help="default: all")
+    parser.add_argument(
+        "--rounds", type=int, default=2, help="at least 2; 6 try each fault with and without order"
+    )
+    parser.add_argument("--seed", type=int, default=random.randrange(10**6))
+    options = parser.parse_args()
+    print(f"cancellations: --seed {options.seed}", flush=True)
+    # A shell makes its background jobs ignore SIGINT. With a handler here, children do not.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    with ExitStack() as stack:
+        processes = Processes(options.directory, stack)
+        # The peers run too briefly for C2 to pay.
+        processes.environment["HOLDFAST_JAVA_OPTS"] = "-XX:TieredStopAtLevel=1"
+        cluster = Cluster(processes)
+        processes.environment["HOLDFAST_ENDPOINTS"] = ",".join(cluster.addresses.values())
+        known = rows_of(cluster)
+        if not set(options.rows or ()) <= set(known):
+            parser.error(f"the rows are {', '.join(known)}")
+        rows = [known[name](name) for name in options.rows or known]
+        commands = [it for it in rows if isinstance(it, Command)]
+        # In turn, because starting JVMs would leave the hosts little time on a small machine.
+        groups: list[Sequence[Row]] = [[it for it in rows if it not in commands], commands]
+        for group in filter(None, groups):
+            for number, fault in enumerate(islice(cycle(FAULTS), options.rounds)):
+                play_round(cluster, group, f"{options.seed}.{number}", number % 2 == 0, fault)
+        for outage in (False, True) if commands else ():
+            stop_waiting(cluster, commands, outage)
+        if not report(rows):
+            sys.exit(f"cancellations: a row has failed; the logs are in {options.directory}")
+
+
+if __name__ == "__main__":
+    main()
