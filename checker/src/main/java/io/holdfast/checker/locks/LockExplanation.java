@@ -182,7 +182,9 @@ public final class LockExplanation<S> {
         + " held the lock"
         + tokenText(hold)
         + (end < 0 || holds.ends[hold] == Holds.NO_END
-            ? (releasesLater(hold) ? " and had not released it" : " and never released it")
+            ? (releasesLater(hold)
+                ? " and had not released it"
+                : " and never released it. If it expired, the history must record an 'expire'")
             : " and did not invoke its release until " + narrator.invoked(ids[end]));
   }
 

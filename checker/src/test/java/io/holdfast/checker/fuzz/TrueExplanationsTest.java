@@ -340,7 +340,7 @@ class TrueExplanationsTest {
   }
 
   private static void judgeNeverReleased(History history, String reason, Counterexample why) {
-    if (reason.endsWith("never released it")) {
+    if (reason.contains("never released it")) {
       Operation grant = history.operation(why.decisive());
       assertThat(history.operations())
           .filteredOn(it -> it.process() == grant.process() && it.invokedAt() > grant.invokedAt())
