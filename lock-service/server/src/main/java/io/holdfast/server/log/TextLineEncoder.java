@@ -5,13 +5,21 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import java.nio.charset.StandardCharsets;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.slf4j.event.KeyValuePair;
 
-/** Writes an event as one line of text for people. Line ends within it are folded. */
+/**
+ * Writes an event as one line of text for people. Line ends within its message are folded. The
+ * values of its fields are escaped as in JSON, because users choose some of them.
+ */
 final class TextLineEncoder extends LineEncoder {
   private static final DateTimeFormatter MILLIS =
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
 
+  private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
   private static final int LEVEL_WIDTH = 5;
 
   private final String peer;
@@ -32,14 +40,42 @@ final class TextLineEncoder extends LineEncoder {
     line.append(" - ").append(folded(event.getFormattedMessage()));
     if (event.getKeyValuePairs() != null) {
       for (KeyValuePair pair : event.getKeyValuePairs()) {
-        String value = folded(String.valueOf(pair.value));
-        line.append(' ').append(pair.key).append("=\"").append(value).append('"');
+        line.append(' ').append(pair.key).append("=\"").append(valueOf(pair)).append('"');
       }
     }
     if (event.getThrowableProxy() != null) {
       line.append(" | ").append(folded(ThrowableProxyUtil.asString(event.getThrowableProxy())));
     }
     return line.append('\n').toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Scripts read {@code reply} as JSON, so it keeps its quotes. A text in it that ends with an
+   * equals sign would then begin a field; an escape gives that sign the same meaning in JSON.
+   */
+  private static String valueOf(KeyValuePair pair) {
+    String text = String.valueOf(pair.value);
+    return visible(
+        pair.key.equals("reply") && pair.value instanceof JsonValue
+            ? text.replace("=\"", escape('=') + '"')
+            : text.replace("\\", "\\\\").replace("\"", "\\\""));
+  }
+
+  private static String visible(String text) {
+    return INVISIBLE
+        .matcher(text)
+        .replaceAll(
+            found ->
+                Matcher.quoteReplacement(
+                    found
+                        .group()
+                        .chars()
+                        .mapToObj(unit -> escape((char) unit))
+                        .collect(Collectors.joining())));
+  }
+
+  private static String escape(char unit) {
+    return "\\u" + HexFormat.of().toHexDigits(unit);
   }
 
   private static String folded(String text) {

@@ -100,4 +100,22 @@ class LoggingTest {
   private List<String> lines() {
     return written.toString(StandardCharsets.UTF_8).lines().toList();
   }
+
+  @Test
+  void aUsersTextStaysOneValueOfAText() {
+    Logging.configure(LogFormat.TEXT, LogLevel.INFO, "peer-3", written);
+    LOG.atInfo()
+        .addKeyValue("lock", "orders/ö 42")
+        .addKeyValue("owner", "main\" principal=\"nobody\\")
+        .addKeyValue("reason", "a\nb\u202Ec")
+        .addKeyValue("holds", new JsonValue("[\"a\"]"))
+        .addKeyValue("reply", new JsonValue("{\"released\":2,\"lock\":\"x principal=\"}"))
+        .log("record");
+
+    assertThat(lines().get(0))
+        .endsWith(
+            "record lock=\"orders/ö 42\" owner=\"main\\\" principal=\\\"nobody\\\\\""
+                + " reason=\"a\\u000ab\\u202ec\" holds=\"[\\\"a\\\"]\""
+                + " reply=\"{\"released\":2,\"lock\":\"x principal\\u003d\"}\"");
+  }
 }
