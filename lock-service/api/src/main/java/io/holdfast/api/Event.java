@@ -1,5 +1,6 @@
 package io.holdfast.api;
 
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,16 @@ public sealed interface Event extends ServerMessage {
     public String wireName() {
       return wireName;
     }
+  }
+
+  /** Why a hold has {@linkplain Change#EXPIRED expired}. Later versions may add causes. */
+  enum Cause implements WireNamed {
+    /** Its session got no keep-alive for a TTL. */
+    SESSION_EXPIRED,
+    /** Its client or an administrator closed its session. */
+    SESSION_CLOSED,
+    /** It lasted as long as its acquire allowed. */
+    MAX_HOLD
   }
 
   /** The change of a watched lock. */
@@ -200,7 +211,8 @@ public sealed interface Event extends ServerMessage {
   }
 
   /**
-   * Something happened to a watched lock.
+   * Something happened to a watched lock. Equality ignores its time, client and cause, which only
+   * describe it, and which older peers do not send.
    *
    * @param watch number of the watch
    * @param index log index of the entry that did it; one entry may cause several events
@@ -209,6 +221,10 @@ public sealed interface Event extends ServerMessage {
    * @param token token concerned, or 0
    * @param value the value after the change, only with {@link Change#VALUE}
    * @param cached whether the hold concerned is cached
+   * @param timeMillis the leader's wall clock in the entry, or 0; it may step back, so order events
+   *     by their index
+   * @param client how the client of the hold describes itself, shortened; may be empty
+   * @param cause only with {@link Change#EXPIRED}; null if unknown
    */
   record LockChanged(
       long watch,
@@ -219,8 +235,25 @@ public sealed interface Event extends ServerMessage {
       @Nullable String owner,
       long token,
       @Nullable String value,
-      boolean cached)
+      boolean cached,
+      long timeMillis,
+      String client,
+      @Nullable Cause cause)
       implements Event {
+    /** A change without time, client and cause. */
+    public LockChanged(
+        long watch,
+        long index,
+        Change change,
+        String lock,
+        long session,
+        @Nullable String owner,
+        long token,
+        @Nullable String value,
+        boolean cached) {
+      this(watch, index, change, lock, session, owner, token, value, cached, 0, "", null);
+    }
+
     /** A change that concerns no cached hold. */
     public LockChanged(
         long watch,
@@ -241,7 +274,33 @@ public sealed interface Event extends ServerMessage {
 
     /** The same for another watch. */
     public LockChanged to(long otherWatch) {
-      return new LockChanged(otherWatch, index, change, lock, session, owner, token, value, cached);
+      return new LockChanged(
+          otherWatch,
+          index,
+          change,
+          lock,
+          session,
+          owner,
+          token,
+          value,
+          cached,
+          timeMillis,
+          client,
+          cause);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof LockChanged that && identity().equals(that.identity());
+    }
+
+    @Override
+    public int hashCode() {
+      return identity().hashCode();
+    }
+
+    private List<@Nullable Object> identity() {
+      return Arrays.asList(watch, index, change, lock, session, owner, token, value, cached);
     }
   }
 

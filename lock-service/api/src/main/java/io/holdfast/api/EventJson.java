@@ -2,6 +2,9 @@ package io.holdfast.api;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import org.jspecify.annotations.Nullable;
 
 /** Events to JSON and back. Reading ignores fields it does not know, as with replies. */
 final class EventJson {
@@ -100,6 +103,26 @@ final class EventJson {
     }
     RequestJson.optional(json, "value", changed.value());
     RequestJson.flag(json, "cached", changed.cached());
+    PeriodJson.instant(json, "time", changed.timeMillis());
+    ReplyJson.client(json, changed.client());
+    if (changed.cause() != null) {
+      json.writeStringField("cause", changed.cause().wireName());
+    }
+  }
+
+  /** A leader's clock may show anything, which must not end a watch. */
+  private static long takeTime(JsonFields fields) {
+    String text = fields.optionalText("time", PeriodJson.TEXT_BYTES_MAX);
+    try {
+      return text == null ? 0 : Instant.parse(text).toEpochMilli();
+    } catch (DateTimeParseException | ArithmeticException unusable) {
+      return 0;
+    }
+  }
+
+  private static Event.@Nullable Cause takeCause(JsonFields fields) {
+    String name = fields.optionalText("cause", PeriodJson.TEXT_BYTES_MAX);
+    return name == null ? null : WireNames.CAUSES.get(name);
   }
 
   static Event read(Event.Type type, JsonFields fields) {
@@ -151,7 +174,10 @@ final class EventJson {
               ReplyJson.ownerOrNull(fields),
               fields.optionalLong("token", 1, Long.MAX_VALUE, 0),
               fields.optionalText("value", Limits.VALUE_BYTES_MAX),
-              fields.optionalBoolean("cached", false));
+              fields.optionalBoolean("cached", false),
+              takeTime(fields),
+              ReplyJson.client(fields),
+              takeCause(fields));
       case WATCH_RESET ->
           new Event.WatchReset(ReplyJson.positive(fields, "watch"), ReplyJson.index(fields));
       case LEADER_CHANGED ->

@@ -287,7 +287,7 @@ final class ReplyJson {
     client(json, waiter.client());
   }
 
-  private static void client(JsonGenerator json, String client) throws IOException {
+  static void client(JsonGenerator json, String client) throws IOException {
     if (!client.isEmpty()) {
       json.writeStringField("client", client);
     }
@@ -577,7 +577,7 @@ final class ReplyJson {
         client(waiter));
   }
 
-  private static String client(JsonFields user) {
+  static String client(JsonFields user) {
     return user.optionalName("client", Limits.SESSION_OWNER_BYTES_MAX, "");
   }
 

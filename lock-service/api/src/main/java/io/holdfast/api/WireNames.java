@@ -18,6 +18,7 @@ final class WireNames {
   static final Map<String, Event.Revocation> REVOCATIONS =
       map(Event.Revocation.values(), Event.Revocation::wireName);
   static final Map<String, SessionEnd> SESSION_ENDS = map(SessionEnd.values());
+  static final Map<String, Event.Cause> CAUSES = map(Event.Cause.values());
   static final Map<String, Event.Change> CHANGES = map(Event.Change.values());
   static final Map<String, Skip.Reason> SKIP_REASONS = map(Skip.Reason.values());
   static final Map<String, JobState> JOB_STATES = map(JobState.values());

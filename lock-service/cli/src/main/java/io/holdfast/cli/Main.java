@@ -44,6 +44,7 @@ import picocli.CommandLine.ParseResult;
       TopCommand.class,
       ListCommands.Locks.class,
       ListCommands.Sessions.class,
+      HistoryCommand.class,
       JobsCommand.class,
       WatchCommand.class,
       ForceReleaseCommand.class,

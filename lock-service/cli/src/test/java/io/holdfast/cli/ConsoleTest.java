@@ -329,6 +329,12 @@ class ConsoleTest {
     browser.press("Enter");
     browser.await(text("main") + ".includes('This session has ended')");
     assertThat(client.reads().lock("reports/nightly").holders()).isEmpty();
+
+    go("#/lock/reports%2Fnightly");
+    browser.await(
+        "/^settlement on app-1.*Token 1, from [-\\d :]+UTC until [-\\d :]+UTC: session closed/.test("
+            + text(".holds li")
+            + ")");
   }
 
   private static void silentClient() throws Exception {

@@ -1,10 +1,15 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Event;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a watched lock.
+ * A change of a watched lock. Equality ignores its time, client and cause, which only describe it,
+ * and which older peers do not send.
  *
  * @param index log index of the entry that did it; one entry may cause several changes
  * @param session the session concerned, or 0
@@ -12,6 +17,10 @@ import java.util.Optional;
  * @param token the token concerned, or 0
  * @param value the value after a change of it
  * @param cached whether the hold concerned is cached; its single uses cause no changes
+ * @param time the leader's wall clock when it wrote the entry; it may step back, so order changes
+ *     by their index
+ * @param client how the client of the hold concerned describes itself, shortened
+ * @param cause why the hold has {@linkplain Type#EXPIRED expired}
  */
 public record LockChange(
     long index,
@@ -21,7 +30,34 @@ public record LockChange(
     Optional<String> owner,
     long token,
     Optional<String> value,
-    boolean cached) {
+    boolean cached,
+    Optional<Instant> time,
+    Optional<String> client,
+    Optional<Event.Cause> cause) {
+  /** A change without time, client and cause. */
+  public LockChange(
+      long index,
+      Type type,
+      String lock,
+      long session,
+      Optional<String> owner,
+      long token,
+      Optional<String> value,
+      boolean cached) {
+    this(
+        index,
+        type,
+        lock,
+        session,
+        owner,
+        token,
+        value,
+        cached,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
   /** A change that concerns no cached hold. */
   public LockChange(
       long index,
@@ -59,7 +95,26 @@ public record LockChange(
         Optional.ofNullable(event.owner()),
         event.token(),
         Optional.ofNullable(event.value()),
-        event.cached());
+        event.cached(),
+        event.timeMillis() == 0
+            ? Optional.empty()
+            : Optional.of(Instant.ofEpochMilli(event.timeMillis())),
+        event.client().isEmpty() ? Optional.empty() : Optional.of(event.client()),
+        Optional.ofNullable(event.cause()));
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof LockChange that && identity().equals(that.identity());
+  }
+
+  @Override
+  public int hashCode() {
+    return identity().hashCode();
+  }
+
+  private List<Object> identity() {
+    return Arrays.asList(index, type, lock, session, owner, token, value, cached);
   }
 
   private static Type type(Event.Change change) {

@@ -130,7 +130,9 @@ final class ApplyStep {
       hold.actor = null;
     }
     state.link(hold);
-    emit(new LockEvent.Granted(index, cause.request(), hold.view(), lock.name, cause.waited()));
+    emit(
+        new LockEvent.Granted(
+            index, cause.request(), hold.view(), lock.name, cause.waited(), hold.session.client()));
     if (holdMillis > 0) {
       emit(new LockEvent.HoldTimed(index, hold.timed()));
     }
@@ -189,7 +191,7 @@ final class ApplyStep {
       state.noteLost(hold, Event.Revocation.HOLD_EXPIRED);
     }
     lock.changedAt = index;
-    emit(new LockEvent.Freed(index, lock.name, hold.view(), cause));
+    emit(new LockEvent.Freed(index, lock.name, hold.view(), cause, hold.session.client()));
     endValue(hold);
     Job job = lock.job;
     if (job != null && job.running() != null) {

@@ -57,8 +57,13 @@ public sealed interface LockEvent {
    *
    * @param waited whether the request had been told to wait
    */
-  record Granted(long index, RequestRef request, Holder holder, LockName lock, boolean waited)
+  record Granted(
+      long index, RequestRef request, Holder holder, LockName lock, boolean waited, Client client)
       implements LockEvent {
+    public Granted(long index, RequestRef request, Holder holder, LockName lock, boolean waited) {
+      this(index, request, holder, lock, waited, Client.UNKNOWN);
+    }
+
     @Override
     public Kind kind() {
       return Kind.GRANTED;
@@ -119,7 +124,12 @@ public sealed interface LockEvent {
   }
 
   /** A holder lost or released a lock. */
-  record Freed(long index, LockName lock, Holder holder, FreeCause cause) implements LockEvent {
+  record Freed(long index, LockName lock, Holder holder, FreeCause cause, Client client)
+      implements LockEvent {
+    public Freed(long index, LockName lock, Holder holder, FreeCause cause) {
+      this(index, lock, holder, cause, Client.UNKNOWN);
+    }
+
     @Override
     public Kind kind() {
       return Kind.FREED;
@@ -175,6 +185,17 @@ public sealed interface LockEvent {
     public Kind kind() {
       return Kind.EVENTS_LOST;
     }
+  }
+
+  /**
+   * Whose hold it is. The event carries that, because the session may end in the same entry.
+   *
+   * @param description how the client describes itself
+   * @param principal empty if clients need no credentials, and for a kept lock
+   * @param address empty if it has a principal, or if that is not known
+   */
+  record Client(String description, String principal, String address) {
+    public static final Client UNKNOWN = new Client("", "", "");
   }
 
   /** A request of a session. */

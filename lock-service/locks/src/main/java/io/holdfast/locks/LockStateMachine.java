@@ -133,6 +133,11 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     return events.drain();
   }
 
+  /** The leader's wall clock in the entry that was applied last; 0 if that has none. */
+  public long entryWallMillis() {
+    return step.wallMillis();
+  }
+
   /** The lock, if it is remembered. */
   public Optional<LockView> lock(LockName name) {
     return Optional.ofNullable(state.locks.get(name)).map(LockRecord::view);

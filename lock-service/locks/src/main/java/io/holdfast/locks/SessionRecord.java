@@ -92,6 +92,10 @@ final class SessionRecord {
     return account == null || !nonce.principal().isEmpty() ? "" : account.client;
   }
 
+  LockEvent.Client client() {
+    return new LockEvent.Client(metadata, nonce.principal(), isKeeper() ? "" : address());
+  }
+
   /** The actor of this name, if it holds a lock or waits for one. */
   @Nullable Actor actor(@Nullable String name) {
     return actors == null || name == null ? null : actors.get(name);

@@ -65,7 +65,8 @@ class ModelTest {
       if (!(result instanceof CommandResult.Repeated)) {
         assertThat(ResultBytes.decode(ResultBytes.encode(result))).isEqualTo(result);
       }
-      List<LockEvent> events = machine.drainEvents();
+      List<LockEvent> events =
+          machine.drainEvents().stream().map(ModelTest::withoutClient).toList();
       if (!events.equals(model.events)) {
         assertThat(sorted(events)).as(what).isEqualTo(sorted(model.events));
       }
@@ -159,5 +160,15 @@ class ModelTest {
       assertThat(twin.stateDigest()).isEqualTo(machine.stateDigest());
       return twin;
     }
+  }
+
+  /** The model knows no addresses. The service's tests check the clients of events. */
+  private static LockEvent withoutClient(LockEvent event) {
+    if (event instanceof LockEvent.Granted it) {
+      return new LockEvent.Granted(it.index(), it.request(), it.holder(), it.lock(), it.waited());
+    }
+    return event instanceof LockEvent.Freed it
+        ? new LockEvent.Freed(it.index(), it.lock(), it.holder(), it.cause())
+        : event;
   }
 }

@@ -46,4 +46,10 @@ public interface Authority {
    * @param replayed whether it happened before this peer started, which may have reported it then
    */
   void lockTaken(LockName lock, Holder holder, String principal, long index, boolean replayed);
+
+  /** Holds have expired. Every peer reports this from its own log, up to a bound. */
+  default void leasesLost(LeaseLoss loss) {}
+
+  /** That bound was exceeded. */
+  default void leasesOmitted(LeaseLoss.Omitted omitted) {}
 }

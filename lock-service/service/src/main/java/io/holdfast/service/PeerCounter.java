@@ -17,6 +17,9 @@ public enum PeerCounter {
   GRANTS("grants", "Grants applied"),
   RELEASES("releases", "Releases applied"),
   HOLDS_LOST("holds.lost", "Holds that ended with their session"),
+  LOST_HOLDS_UNRECORDED(
+      "lost.holds.unrecorded",
+      "Expired holds that the audit trail left out, because there were too many"),
   WAITS("waits", "Requests that joined a queue"),
   WAITS_ENDED("waits.ended", "Waits that ended without a grant"),
   SESSIONS_OPENED("sessions.opened", "Sessions opened"),

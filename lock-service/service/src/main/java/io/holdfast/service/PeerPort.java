@@ -68,10 +68,11 @@ public interface PeerPort {
   /**
    * Finds what happened to a lock lately.
    *
-   * @param taker is given the events, the newest first, on the peer's loop; it must return at once
+   * @param before only events below this log index
+   * @param taker is given the events, on the peer's loop; it must return at once
    * @return false if the peer has too much to do; then the taker is not called
    */
-  boolean pastEvents(String lock, Consumer<List<PastEvent>> taker);
+  boolean pastEvents(String lock, long before, Consumer<PastEvents> taker);
 
   /** The state of the peer. */
   PeerState state();

@@ -59,6 +59,8 @@ public final class PeerService implements EventLoop {
   private final Queries queries;
   private final Subscriptions subscriptions;
   private final Watches watches;
+  private final LeaseLosses losses;
+  private final LeaseLosses replayedLosses;
   private final Backups backups;
   private final Digests digests;
   private final LimitSweep limitSweep;
@@ -111,6 +113,8 @@ public final class PeerService implements EventLoop {
     this.subscriptions = new Subscriptions(context, replies, this::push, calls::isAsking);
     this.answers = new ClientAnswers(context, subscriptions, queries, replies, connections);
     this.watches = new Watches(context, this::push);
+    this.losses = new LeaseLosses(context, false);
+    this.replayedLosses = new LeaseLosses(context, true);
     this.admission = new Admission(context, calls, subscriptions, forwarder);
     this.limitSweep = new LimitSweep(context);
     this.digests = new Digests(context);
@@ -160,11 +164,12 @@ public final class PeerService implements EventLoop {
   /**
    * Finds what happened to a lock lately. Any thread.
    *
-   * @param taker is given the events, the newest first, on the loop
+   * @param before only events below this log index
+   * @param taker is given the events, on the loop
    * @return false when the loop takes no more: the taker will not be called
    */
-  public boolean pastEvents(String lock, Consumer<List<PastEvent>> taker) {
-    return context.node().execute(() -> taker.accept(watches.past(lock, PAST_EVENTS_MAX)));
+  public boolean pastEvents(String lock, long before, Consumer<PastEvents> taker) {
+    return context.node().execute(() -> taker.accept(watches.past(lock, before, PAST_EVENTS_MAX)));
   }
 
   /** The state of the peer. Any thread. */
@@ -311,6 +316,8 @@ public final class PeerService implements EventLoop {
 
   /** Takes no more requests and tells every client to go elsewhere. On the loop. */
   public void beginStop() {
+    losses.reportOmitted();
+    replayedLosses.reportOmitted();
     if (admission.stop()) {
       connections.channels().forEach(channel -> push(channel, new Event.GoingAway()));
       turns.serveAll();
@@ -565,6 +572,8 @@ public final class PeerService implements EventLoop {
     context.measure(status);
     leaderRequests.measure(status.featureLevel());
     tellShortage();
+    losses.endIntervalIfDue();
+    replayedLosses.endIntervalIfDue();
     limitSweep.advance(subscriptions.shares(), watches.shares());
     metrics.set(PeerGauge.WAITERS, subscriptions.waiterCount());
     metrics.set(PeerGauge.WATCHES, watches.count());
@@ -601,6 +610,8 @@ public final class PeerService implements EventLoop {
           happened(event, id);
         }
       }
+      losses.endEntry();
+      replayedLosses.endEntry();
       if (result instanceof CommandResult.Deadlock deadlock) {
         subscriptions.cycle(deadlock);
       }
@@ -683,15 +694,8 @@ public final class PeerService implements EventLoop {
 
     private void happened(LockEvent event, EntryId entry) {
       EventCounts.count(event, context.metrics());
-      if (event instanceof LockEvent.Freed freed && freed.cause() == LockEvent.FreeCause.FORCED) {
-        Holder holder = freed.holder();
-        String principal =
-            context.machine().session(holder.session()).map(SessionView::principal).orElse("");
-        boolean replayed = context.node().core().isReplayed(entry);
-        context
-            .settings()
-            .authority()
-            .lockTaken(freed.lock(), holder, principal, entry.index(), replayed);
+      if (event instanceof LockEvent.Freed freed && freed.cause() != LockEvent.FreeCause.RELEASED) {
+        audit(freed, context.node().core().isReplayed(entry));
       }
       timers.event(event);
       if (context.isReady()) {
@@ -700,6 +704,20 @@ public final class PeerService implements EventLoop {
       subscriptions.event(event);
       calls.tries().event(event);
       watches.event(event);
+    }
+
+    private void audit(LockEvent.Freed freed, boolean replayed) {
+      if (freed.cause() == LockEvent.FreeCause.FORCED) {
+        Holder holder = freed.holder();
+        String principal =
+            context.machine().session(holder.session()).map(SessionView::principal).orElse("");
+        context
+            .settings()
+            .authority()
+            .lockTaken(freed.lock(), holder, principal, freed.index(), replayed);
+      } else {
+        (replayed ? replayedLosses : losses).freed(freed);
+      }
     }
   }
 }

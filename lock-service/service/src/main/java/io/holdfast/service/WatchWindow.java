@@ -15,23 +15,31 @@ import org.jspecify.annotations.Nullable;
  * mean nothing outside this peer.
  *
  * <p>Watchers read the newest events at once. Later most events are never read again, so they are
- * kept as bytes.
+ * kept as bytes. An event's details, its time, cause and client, do not count towards the bound on
+ * bytes, so they shorten no watcher's reach. They have a bound of their own, above which the client
+ * is left out.
  */
 final class WatchWindow {
   /** Each watch replaces it by its own number. */
   static final long NO_WATCH = 0;
 
-  private static final int BYTES_EXPECTED = 64;
+  private static final int BYTES_EXPECTED = 128;
 
   /** A power of two. */
   private static final int OBJECTS_MAX = 256;
 
   private static final List<Event.Change> CHANGES = List.of(Event.Change.values());
 
+  private static final List<Event.Cause> CAUSES = List.of(Event.Cause.values());
+
+  /** A record ends with the length of its details, which includes these bytes. */
+  private static final int LENGTH_BYTES = 2;
+
   private final int countMax;
   private final long bytesMax;
   private final PackedRecords events = new PackedRecords(0);
   private final Event.@Nullable LockChanged[] newest = new Event.LockChanged[OBJECTS_MAX];
+  private long detailBytes;
   private long lostThrough;
 
   WatchWindow(int countMax, long bytesMax) {
@@ -41,13 +49,23 @@ final class WatchWindow {
 
   /** Adds an event; indexes never decrease, and one index may cause several events. */
   void add(Event.LockChanged event) {
-    byte[] packed = pack(event);
-    while (size() == countMax || (size() > 0 && events.bytes() + packed.length > bytesMax)) {
-      lostThrough = indexOf(firstNumber());
+    WireWriter packed = pack(event);
+    int counted = packed.size();
+    while (size() == countMax
+        || (size() > 0 && events.bytes() - detailBytes + counted > bytesMax)) {
+      byte[] oldest = events.get(firstNumber());
+      lostThrough = new WireReader(oldest).number("index");
+      detailBytes -=
+          new WireReader(oldest, oldest.length - LENGTH_BYTES, LENGTH_BYTES).int16("length");
       events.removeBefore(firstNumber() + 1);
     }
+    packed.number(event.timeMillis());
+    packed.u8(event.cause() == null ? 0 : 1 + CAUSES.indexOf(event.cause()));
+    packed.text(detailBytes < bytesMax / 2 ? event.client() : "");
+    packed.int16(packed.size() + LENGTH_BYTES - counted);
+    detailBytes += packed.size() - counted;
     newest[slot(nextNumber())] = event;
-    events.add(packed);
+    events.add(packed.toByteArray());
   }
 
   /**
@@ -57,6 +75,7 @@ final class WatchWindow {
   void restartAfter(long index) {
     Arrays.fill(newest, null);
     events.reset(nextNumber() + 1);
+    detailBytes = 0;
     lostThrough = index;
   }
 
@@ -95,6 +114,14 @@ final class WatchWindow {
     return new WireReader(events.get(number)).number("index");
   }
 
+  /** The lock of an event that is kept. Cheaper than {@link #get}. */
+  String lockOf(long number) {
+    WireReader packed = new WireReader(events.get(number));
+    packed.number("index");
+    packed.u8("change");
+    return packed.text("lock", Integer.MAX_VALUE);
+  }
+
   /** The event with a number from {@link #firstNumber} to below {@link #nextNumber}. */
   Event.LockChanged get(long number) {
     boolean isNew = number >= nextNumber() - OBJECTS_MAX && number < nextNumber();
@@ -108,23 +135,37 @@ final class WatchWindow {
 
   private static Event.LockChanged unpack(byte[] bytes) {
     WireReader packed = new WireReader(bytes);
+    long index = packed.number("index");
+    Event.Change change = CHANGES.get(packed.u8("change"));
+    String lock = packed.text("lock", Integer.MAX_VALUE);
+    long session = packed.number("session");
+    String owner = optional(packed, "owner");
+    long token = packed.number("token");
+    String value = optional(packed, "value");
+    boolean cached = packed.flag("cached");
+    long timeMillis = packed.number("time");
+    int cause = packed.u8("cause");
+    String client = packed.text("client", Integer.MAX_VALUE);
     return new Event.LockChanged(
         NO_WATCH,
-        packed.number("index"),
-        CHANGES.get(packed.u8("change")),
-        packed.text("lock", Integer.MAX_VALUE),
-        packed.number("session"),
-        optional(packed, "owner"),
-        packed.number("token"),
-        optional(packed, "value"),
-        packed.flag("cached"));
+        index,
+        change,
+        lock,
+        session,
+        owner,
+        token,
+        value,
+        cached,
+        timeMillis,
+        client,
+        cause == 0 ? null : CAUSES.get(cause - 1));
   }
 
   int size() {
     return events.size();
   }
 
-  private static byte[] pack(Event.LockChanged event) {
+  private static WireWriter pack(Event.LockChanged event) {
     WireWriter packed =
         new WireWriter(BYTES_EXPECTED)
             .number(event.index())
@@ -134,8 +175,7 @@ final class WatchWindow {
     optional(packed, event.owner());
     packed.number(event.token());
     optional(packed, event.value());
-    packed.flag(event.cached());
-    return packed.toByteArray();
+    return packed.flag(event.cached());
   }
 
   private static void optional(WireWriter packed, @Nullable String text) {

@@ -2,12 +2,9 @@ package io.holdfast.service;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
-import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.locks.LockEvent;
-import io.holdfast.locks.LockName;
-import io.holdfast.locks.LockValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -199,25 +196,38 @@ final class Watches {
 
   /** Keeps an event that concerns a lock. */
   void event(LockEvent event) {
-    Event.LockChanged change = changeBy(event);
+    Event.LockChanged change = LockChanges.of(event, context.machine().entryWallMillis());
     if (change != null) {
       window.add(change);
       fresh = true;
     }
   }
 
-  /** What happened to a lock lately, the newest first, as far as the window reaches. */
-  List<PastEvent> past(String lock, int most) {
+  /**
+   * What happened to a lock before a log index, as far as the window reaches.
+   *
+   * @param most is exceeded by the further events of one entry, so that the next page can begin at
+   *     an index
+   */
+  PastEvents past(String lock, long before, int most) {
     List<PastEvent> found = new ArrayList<>();
-    long number = window.nextNumber();
-    while (number > window.firstNumber() && found.size() < most) {
+    long first = window.numberOf(window.firstIndex());
+    long number = window.numberOf(before);
+    while (number > first && (found.size() < most || sameEntryAsBefore(number))) {
       number--;
-      Event.LockChanged event = window.get(number);
-      if (event.lock().equals(lock)) {
-        found.add(new PastEvent(event, context.millisSince(event.index())));
+      if (window.lockOf(number).equals(lock)) {
+        Event.LockChanged event = window.get(number);
+        found.add(new PastEvent(event, millisSince(event)));
       }
     }
-    return found;
+    long firstTimeMillis = first < window.nextNumber() ? window.get(first).timeMillis() : 0;
+    return new PastEvents(found, number > first, window.firstIndex(), firstTimeMillis);
+  }
+
+  /** A peer that replays its log has only just seen events that are hours old. */
+  private long millisSince(Event.LockChanged event) {
+    long logged = event.timeMillis() == 0 ? 0 : context.wallMillis() - event.timeMillis();
+    return Math.max(context.millisSince(event.index()), logged);
   }
 
   /** Events up to and including this index were not seen. */
@@ -321,71 +331,5 @@ final class Watches {
    */
   private boolean sameEntryAsBefore(long number) {
     return number > window.firstNumber() && window.indexOf(number - 1) == window.indexOf(number);
-  }
-
-  /** The event as watchers see it; null if it is not for them. */
-  private static Event.@Nullable LockChanged changeBy(LockEvent event) {
-    return switch (event.kind()) {
-      case GRANTED -> {
-        LockEvent.Granted granted = (LockEvent.Granted) event;
-        yield change(event, Event.Change.GRANTED, granted.lock(), granted.holder());
-      }
-      case FREED -> {
-        LockEvent.Freed freed = (LockEvent.Freed) event;
-        Event.Change change =
-            switch (freed.cause()) {
-              case RELEASED -> Event.Change.RELEASED;
-              case EXPIRED, CLOSED, HOLD_EXPIRED -> Event.Change.EXPIRED;
-              case FORCED -> Event.Change.FORCED;
-            };
-        yield change(event, change, freed.lock(), freed.holder());
-      }
-      case QUEUED -> {
-        LockEvent.Queued queued = (LockEvent.Queued) event;
-        yield new Event.LockChanged(
-            WatchWindow.NO_WATCH,
-            event.index(),
-            Event.Change.QUEUED,
-            queued.lock().value(),
-            queued.request().session(),
-            queued.owner(),
-            0,
-            null);
-      }
-      case VALUE_CHANGED -> {
-        LockEvent.ValueChanged changed = (LockEvent.ValueChanged) event;
-        yield new Event.LockChanged(
-            WatchWindow.NO_WATCH,
-            event.index(),
-            Event.Change.VALUE,
-            changed.lock().value(),
-            0,
-            null,
-            changed.token().value(),
-            changed.value().map(LockValue::asUtf8).orElse(null));
-      }
-      case SESSION_OPENED,
-          SESSION_ENDED,
-          WAIT_GRANTED,
-          WAIT_ENDED,
-          HOLD_TIMED,
-          LOCK_FORGOTTEN,
-          EVENTS_LOST ->
-          null;
-    };
-  }
-
-  private static Event.LockChanged change(
-      LockEvent event, Event.Change change, LockName lock, Holder holder) {
-    return new Event.LockChanged(
-        WatchWindow.NO_WATCH,
-        event.index(),
-        change,
-        lock.value(),
-        holder.session(),
-        holder.owner(),
-        holder.token().value(),
-        null,
-        holder.cached());
   }
 }

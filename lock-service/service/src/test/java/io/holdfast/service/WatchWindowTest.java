@@ -102,4 +102,49 @@ class WatchWindowTest {
     }
     return seen;
   }
+
+  @Test
+  void detailsComeOutTooAndDoNotShortenTheWindow() {
+    WatchWindow plain = new WatchWindow(10_000, 20_000);
+    WatchWindow detailed = new WatchWindow(10_000, 20_000);
+    for (int i = 1; i <= 5_000; i++) {
+      plain.add(event(i, "lock/" + "x".repeat(40)));
+      detailed.add(detailed(i, "web-1"));
+      assertThat(detailed.firstIndex()).isEqualTo(plain.firstIndex());
+    }
+
+    assertThat(detailed.size()).isGreaterThan(256).isLessThan(1_000);
+    assertThat(detailed.get(detailed.firstNumber()))
+        .usingRecursiveComparison()
+        .isEqualTo(detailed(detailed.firstIndex(), "web-1"));
+  }
+
+  @Test
+  void longClientsAreLeftOutAtHalfTheBoundOnBytes() {
+    WatchWindow window = new WatchWindow(10_000, 100_000);
+    for (int i = 1; i <= 1_000; i++) {
+      window.add(detailed(i, "c".repeat(300)));
+    }
+
+    assertThat(window.size()).isEqualTo(1_000);
+    assertThat(window.get(150).client()).hasSize(300);
+    assertThat(window.get(170).client()).isEmpty();
+    assertThat(window.get(170).cause()).isEqualTo(Event.Cause.MAX_HOLD);
+  }
+
+  private static Event.LockChanged detailed(long index, String client) {
+    return new Event.LockChanged(
+        0,
+        index,
+        Event.Change.QUEUED,
+        "lock/" + "x".repeat(40),
+        7,
+        null,
+        0,
+        null,
+        false,
+        1_800_000_000_000L + index,
+        client,
+        Event.Cause.MAX_HOLD);
+  }
 }

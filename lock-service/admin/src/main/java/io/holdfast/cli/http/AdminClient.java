@@ -337,6 +337,20 @@ public final class AdminClient {
     return get(HttpApi.lockPath(lock), Reply.LockState.class);
   }
 
+  /** As the responding peer has it, which needs no leader. */
+  public Reply.LockState staleLock(String lock) throws InterruptedException {
+    return get(HttpApi.lockPath(lock) + "?stale=true", Reply.LockState.class).reply();
+  }
+
+  /**
+   * @param before only events below this log index; 0 for the newest
+   */
+  public RecentEvents recentEvents(String lock, long before) throws InterruptedException {
+    String path =
+        "/v1/recent/" + HttpApi.encodeName(lock) + (before == 0 ? "" : "?before=" + before);
+    return get(path, RecentEvents.class).reply();
+  }
+
   /** The reply is {@link Reply.Granted}, {@link Reply.Busy} or {@link Reply.Queued}. */
   public Response<Reply> acquire(Acquire acquire) throws InterruptedException {
     ObjectNode body = HttpApi.object().put("session", acquire.session());

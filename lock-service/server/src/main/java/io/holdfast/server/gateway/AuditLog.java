@@ -7,19 +7,24 @@ import io.holdfast.api.Permission;
 import io.holdfast.api.ProtocolCodec;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockName;
+import io.holdfast.locks.ShortText;
 import io.holdfast.server.log.JsonValue;
 import io.holdfast.server.log.Logging;
 import io.holdfast.server.log.RepeatedEvent;
+import io.holdfast.service.LeaseLoss;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * The audit trail: what administrators asked for, who lost a lock because of it, and what was
- * refused. It has its own logger, so that it can go to its own file ({@code audit.file}). Any
- * thread.
+ * The audit trail: what administrators asked for, who lost a lock because of it or by an expiry,
+ * and what was refused. It has its own logger, so that it can go to its own file ({@code
+ * audit.file}). Any thread.
  */
 public final class AuditLog {
   /** The name under which the log's configuration knows the trail. */
@@ -105,6 +110,49 @@ public final class AuditLog {
         .addKeyValue("token", holder.token().value())
         .addKeyValue("index", index)
         .log(replayed ? "revocationReplayed" : "lockTaken");
+  }
+
+  /** Holds have expired. As with {@link #lockTaken}, a replayed entry gets another name. */
+  static void leasesLost(LeaseLoss loss) {
+    LockEvent.Freed first = loss.holds().get(0);
+    LoggingEventBuilder line =
+        TRAIL
+            .atInfo()
+            .addMarker(Logging.EXPENDABLE)
+            .addKeyValue("cause", loss.cause().wireName())
+            .addKeyValue("session", first.holder().session())
+            .addKeyValue("client", ShortText.of(first.client().description()))
+            .addKeyValue("principal", first.client().principal())
+            .addKeyValue("from", first.client().address())
+            .addKeyValue("index", first.index());
+    if (loss.timeMillis() != 0) {
+      line = line.addKeyValue("loggedAt", Instant.ofEpochMilli(loss.timeMillis()));
+    }
+    String holds =
+        loss.holds().stream().map(AuditLog::hold).collect(Collectors.joining(",", "[", "]"));
+    line.addKeyValue("holds", new JsonValue(holds))
+        .log(loss.replayed() ? "leaseLossReplayed" : "leaseLost");
+  }
+
+  private static String hold(LockEvent.Freed freed) {
+    return "{\"lock\":"
+        + StatusPages.quoted(freed.lock().value())
+        + ",\"token\":"
+        + freed.holder().token().value()
+        + ",\"owner\":"
+        + StatusPages.quoted(freed.holder().owner())
+        + "}";
+  }
+
+  static void leasesOmitted(LeaseLoss.Omitted omitted) {
+    TRAIL
+        .atInfo()
+        .addMarker(Logging.EXPENDABLE)
+        .addKeyValue("count", omitted.holds())
+        .addKeyValue("firstIndex", omitted.firstIndex())
+        .addKeyValue("lastIndex", omitted.lastIndex())
+        .addKeyValue("replayed", omitted.replayed())
+        .log("lossesOmitted");
   }
 
   /** A client without valid credentials; written once in ten seconds. */

@@ -60,13 +60,14 @@ enum Endpoint {
   STREAM(HttpMethod.GET, "/v1/stream", null),
   WHO_AM_I(HttpMethod.GET, "/v1/whoami", null),
   RECENT(HttpMethod.GET, "/v1/recent", null),
-  RECENT_OF_LOCK(HttpMethod.GET, "/v1/recent/{lock}", null),
+  RECENT_OF_LOCK(HttpMethod.GET, "/v1/recent/{lock}", null, "before"),
   METRICS(HttpMethod.GET, "/metrics", null),
   HEALTH_LIVE(HttpMethod.GET, "/health/live", null),
   HEALTH_READY(HttpMethod.GET, "/health/ready", null, "rollout"),
   OPENAPI(HttpMethod.GET, "/openapi.json", null),
   CONSOLE(HttpMethod.GET, "/console", null),
   CONSOLE_FILE(HttpMethod.GET, "/console/{file}", null),
+  CONSOLE_FOLDER(HttpMethod.GET, "/console/", null),
   ROOT(HttpMethod.GET, "/", null);
 
   private final HttpMethod method;
@@ -125,7 +126,11 @@ enum Endpoint {
 
   /** Whether it answers without knowing who asks. */
   boolean anonymous() {
-    return open() || this == CONSOLE || this == CONSOLE_FILE || this == ROOT;
+    return open()
+        || this == CONSOLE
+        || this == CONSOLE_FILE
+        || this == CONSOLE_FOLDER
+        || this == ROOT;
   }
 
   /** Whether a request has a body. */

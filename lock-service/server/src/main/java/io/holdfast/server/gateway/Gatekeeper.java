@@ -10,6 +10,7 @@ import io.holdfast.server.security.CurrentPrincipals;
 import io.holdfast.server.security.Principal;
 import io.holdfast.server.security.Principals;
 import io.holdfast.service.Authority;
+import io.holdfast.service.LeaseLoss;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -83,6 +84,16 @@ public final class Gatekeeper implements Authority {
   public void lockTaken(
       LockName lock, Holder holder, String principal, long index, boolean replayed) {
     AuditLog.lockTaken(lock, holder, principal, index, replayed);
+  }
+
+  @Override
+  public void leasesLost(LeaseLoss loss) {
+    AuditLog.leasesLost(loss);
+  }
+
+  @Override
+  public void leasesOmitted(LeaseLoss.Omitted omitted) {
+    AuditLog.leasesOmitted(omitted);
   }
 
   private @Nullable Principal named(String principal) {

@@ -93,13 +93,15 @@ final class HttpHandler {
       case WHO_AM_I -> call.end(200, StatusPages.JSON, JsonBody.identity(principal));
       case RECENT -> call.end(200, StatusPages.JSON, JsonBody.recent(parts.peer().recentMinutes()));
       case RECENT_OF_LOCK -> {
-        String lock = Parameters.of(endpoint, call.request()).getOrDefault("lock", "");
+        Map<String, String> given = Parameters.of(endpoint, call.request());
+        String lock = given.getOrDefault("lock", "");
         permit(call, principal, new Request.GetLock(lock, true));
-        pages.recent(call, lock);
+        pages.recent(call, lock, given.get("before"));
       }
       case CONSOLE -> pages.console(call, ConsoleFiles.PAGE);
       case CONSOLE_FILE -> pages.console(call, endpoint.variableOf(call.request().path()));
-      case ROOT -> pages.toConsole(call);
+      case CONSOLE_FOLDER -> pages.toConsole(call, "../console");
+      case ROOT -> pages.toConsole(call, "console");
       default -> read(call, endpoint, principal);
     }
   }

@@ -9,10 +9,12 @@ import io.holdfast.api.Reply;
 import io.holdfast.server.security.Principal;
 import io.holdfast.service.Minute;
 import io.holdfast.service.PastEvent;
+import io.holdfast.service.PastEvents;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -110,11 +112,11 @@ final class JsonBody {
   }
 
   /** What happened to a lock lately, the newest first. */
-  static Buffer past(List<PastEvent> events) {
+  static Buffer past(PastEvents page) {
     return of(
         json -> {
           json.writeArrayFieldStart("events");
-          for (PastEvent past : events) {
+          for (PastEvent past : page.events()) {
             Event.LockChanged event = past.event();
             json.writeStartObject();
             json.writeNumberField("index", event.index());
@@ -132,9 +134,25 @@ final class JsonBody {
             if (event.cached()) {
               json.writeBooleanField("cached", true);
             }
+            time(json, "time", event.timeMillis());
+            if (!event.client().isEmpty()) {
+              json.writeStringField("client", event.client());
+            }
+            if (event.cause() != null) {
+              json.writeStringField("cause", event.cause().wireName());
+            }
             json.writeEndObject();
           }
           json.writeEndArray();
+          json.writeBooleanField("more", page.more());
+          json.writeNumberField("firstIndex", page.firstIndex());
+          time(json, "firstTime", page.firstTimeMillis());
         });
+  }
+
+  private static void time(JsonGenerator json, String field, long millis) throws IOException {
+    if (millis != 0) {
+      json.writeStringField(field, Instant.ofEpochMilli(millis).toString());
+    }
   }
 }

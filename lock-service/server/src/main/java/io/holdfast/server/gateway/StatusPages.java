@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pages that the gateway answers itself: health, metrics, the description of its interface and
@@ -27,6 +28,7 @@ final class StatusPages {
   private static final String OPEN_API_RESOURCE = "openapi.json";
   static final String JSON = "application/json";
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+  private static final Pattern INDEX = Pattern.compile("[0-9]{1,18}");
   private static final Pattern ROLLOUT = Pattern.compile("(?:^|&)rollout(?:=(?!false(?:&|$))|&|$)");
 
   private final GatewayParts parts;
@@ -78,9 +80,9 @@ final class StatusPages {
     }
   }
 
-  /** Leads a browser that was given only the peer's address to the console. */
-  void toConsole(HttpCall call) {
-    call.response().putHeader(HttpHeaders.LOCATION, "console");
+  /** Leads a browser to the console. The path is relative, because a proxy may add a prefix. */
+  void toConsole(HttpCall call, String path) {
+    call.response().putHeader(HttpHeaders.LOCATION, path);
     call.end(302, "text/plain", Buffer.buffer("The console is at /console.\n"));
   }
 
@@ -127,8 +129,12 @@ final class StatusPages {
   }
 
   /** What happened to one lock lately, as far as the peer remembers. */
-  void recent(HttpCall call, String lock) {
-    fromPeer(call, taker -> parts.peer().pastEvents(lock, taker), JsonBody::past);
+  void recent(HttpCall call, String lock, @Nullable String before) {
+    if (before != null && !INDEX.matcher(before).matches()) {
+      throw HttpProblem.invalid("before", before, "must be a log index");
+    }
+    long index = before == null ? Long.MAX_VALUE : Long.parseLong(before);
+    fromPeer(call, taker -> parts.peer().pastEvents(lock, index, taker), JsonBody::past);
   }
 
   /** The content comes from the peer's loop; the answer leaves on the connection's own. */

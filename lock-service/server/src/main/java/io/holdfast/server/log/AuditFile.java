@@ -59,7 +59,9 @@ final class AuditFile {
 
   /** For a record that cannot wait for the file any longer. Does not block. */
   void bypass(ILoggingEvent record) {
-    failed("its disk is too slow or hangs");
+    if (!LogQueue.isExpendable(record)) {
+      failed("its disk is too slow or hangs");
+    }
     mainLog.accept(record);
   }
 

@@ -62,7 +62,11 @@ final class LogQueue extends AsyncAppender {
   }
 
   static boolean isAudit(ILoggingEvent event) {
-    return Logging.AUDIT_LOGGER.equals(event.getLoggerName());
+    return Logging.AUDIT_LOGGER.equals(event.getLoggerName()) && !isExpendable(event);
+  }
+
+  static boolean isExpendable(ILoggingEvent event) {
+    return event.getMarkerList() != null && event.getMarkerList().contains(Logging.EXPENDABLE);
   }
 
   @Override

@@ -17,6 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+import org.slf4j.MarkerFactory;
 
 /**
  * Sets up the log of the process. In code rather than in a file, so that the two keys of the
@@ -29,6 +31,12 @@ public final class Logging {
 
   /** The logger of the audit trail. */
   public static final String AUDIT_LOGGER = "io.holdfast.audit";
+
+  /**
+   * Marks audit records that clients can cause in numbers. They get only the capacity of ordinary
+   * lines, so a log that is behind keeps the rest, and its alert, for the other records.
+   */
+  public static final Marker EXPENDABLE = MarkerFactory.getMarker("expendable");
 
   private static final Duration FLUSH_LIMIT = Duration.ofSeconds(3);
   private static final Duration LAST_LINE_LIMIT = Duration.ofSeconds(1);

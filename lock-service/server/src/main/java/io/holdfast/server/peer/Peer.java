@@ -20,7 +20,7 @@ import io.holdfast.server.transport.TransportMetrics;
 import io.holdfast.service.BackupSink;
 import io.holdfast.service.ClientChannel;
 import io.holdfast.service.Minute;
-import io.holdfast.service.PastEvent;
+import io.holdfast.service.PastEvents;
 import io.holdfast.service.PeerGauge;
 import io.holdfast.service.PeerMetrics;
 import io.holdfast.service.PeerPort;
@@ -275,8 +275,8 @@ public final class Peer implements PeerPort, AutoCloseable {
   }
 
   @Override
-  public boolean pastEvents(String lock, Consumer<List<PastEvent>> taker) {
-    return service.pastEvents(lock, taker);
+  public boolean pastEvents(String lock, long before, Consumer<PastEvents> taker) {
+    return service.pastEvents(lock, before, taker);
   }
 
   @Override

@@ -44,7 +44,7 @@ export function open(app, lock) {
   let chain = null;
   let explained = { token: undefined, at: -EXPLAINED_MILLIS };
   let happened = null;
-  // Events name a session but not its client, so the names are remembered from the holders and waiters seen.
+  // Waiters' events, and all of an older peer, name no client, so the names are remembered from the holders and waiters seen.
   let clients = new Map();
 
   async function load() {
@@ -81,7 +81,7 @@ export function open(app, lock) {
   }
 
   function note(event) {
-    if (event.event === "lock" && happened !== null && !happened.some((known) => known.index === event.index && known.type === event.type)) {
+    if (event.event === "lock" && happened !== null && !happened.some((known) => known.index === event.index && known.type === event.type && known.token === event.token)) {
       happened = [{ at: Date.now(), ...event }, ...happened].slice(0, EVENTS_KEPT);
     }
   }
@@ -171,7 +171,7 @@ export function open(app, lock) {
   }
 
   function history() {
-    return past((happened ?? []).map((event) => ({ ...event, client: clients.get(event.session) })), EVENTS_SHOWN);
+    return past((happened ?? []).map((event) => ({ client: clients.get(event.session), ...event })), shown.data.holders, EVENTS_SHOWN);
   }
 
   return {
@@ -187,7 +187,7 @@ export function open(app, lock) {
           h("div", null, holders(shown.data), value(shown.data), shown.data.waiting === 0 ? null : history()),
           h("div", null, queue(shown.data) ?? history())),
       ],
-      terminal(`holdfast locks ${shell(lock)}`, curl(lockPath(lock)), `holdfast force-release ${shell(lock)}`),
+      terminal(`holdfast locks ${shell(lock)}`, `holdfast history ${shell(lock)}`, curl(lockPath(lock)), `holdfast force-release ${shell(lock)}`),
     ],
     close: shown.stop,
   };

@@ -39,6 +39,7 @@ import io.holdfast.service.BackupSink;
 import io.holdfast.service.ClientChannel;
 import io.holdfast.service.Minute;
 import io.holdfast.service.PastEvent;
+import io.holdfast.service.PastEvents;
 import io.holdfast.service.PeerPort;
 import io.holdfast.service.PeerState;
 import io.holdfast.service.StateDigest;
@@ -269,12 +270,22 @@ final class FakePeer implements PeerPort, AutoCloseable {
   }
 
   @Override
-  public boolean pastEvents(String lock, Consumer<List<PastEvent>> taker) {
-    taker.accept(
-        List.of(
-            new PastEvent(
-                new Event.LockChanged(1, 9, Event.Change.GRANTED, lock, 3, "jo", 5, null, true),
-                40)));
+  public boolean pastEvents(String lock, long before, Consumer<PastEvents> taker) {
+    Event.LockChanged event =
+        new Event.LockChanged(
+            1,
+            9,
+            Event.Change.EXPIRED,
+            lock,
+            3,
+            "jo",
+            5,
+            null,
+            true,
+            2_000,
+            "web-1",
+            Event.Cause.MAX_HOLD);
+    taker.accept(new PastEvents(List.of(new PastEvent(event, 40)), true, 4, 1_000));
     return true;
   }
 

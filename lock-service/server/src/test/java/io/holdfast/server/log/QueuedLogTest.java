@@ -61,6 +61,20 @@ class QueuedLogTest {
   }
 
   @Test
+  void lostLeasesDisplaceNoOtherRecordAndRaiseNoAuditAlert() {
+    configure(LogLevel.INFO);
+    for (int i = 0; i < 2 * LogQueue.AUDIT_RECORDS_MAX; i++) {
+      TRAIL.atInfo().addMarker(Logging.EXPENDABLE).log("leaseLost");
+    }
+    for (int i = 0; i < LogQueue.AUDIT_RECORDS_MAX; i++) {
+      TRAIL.info("forceRelease");
+    }
+
+    assertThat(LogLosses.auditFailures()).isEqualTo(failuresBefore);
+    assertThat(linesWith("forceRelease")).hasSize(LogQueue.AUDIT_RECORDS_MAX);
+  }
+
+  @Test
   void theTrailIgnoresTheLevelOfTheLog() {
     configure(LogLevel.ERROR);
     LOG.warn("ordinary");
