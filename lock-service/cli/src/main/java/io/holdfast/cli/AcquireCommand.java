@@ -97,7 +97,8 @@ final class AcquireCommand implements Callable<Integer> {
     }
     AdminClient admin = connection.admin();
     PrintWriter err = spec.commandLine().getErr();
-    try (PendingAcquire pending = new PendingAcquire(connection, admin, err)) {
+    PendingAcquire pending = new PendingAcquire(connection, admin, err);
+    try {
       if (session == 0) {
         session = pending.openSession(ttl, "holdfast acquire on " + hostName());
       } else if (!wait.isZero()) {
@@ -119,6 +120,8 @@ final class AcquireCommand implements Callable<Integer> {
         return ExitCodes.REFUSED;
       }
       return ExitCodes.OK;
+    } finally {
+      pending.end();
     }
   }
 

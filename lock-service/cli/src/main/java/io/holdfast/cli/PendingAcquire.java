@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A session that was opened here is closed. In any other, only this request or its grant ends.
  * After a signal, the methods do not return: the process is about to end with the signal's code.
  */
-final class PendingAcquire implements AutoCloseable {
+final class PendingAcquire {
   /** A print blocks while a pipe is full, which must not keep a signal from ending the process. */
   private static final long PRINT_SECONDS_MAX = 1;
 
@@ -105,8 +105,8 @@ final class PendingAcquire implements AutoCloseable {
     return false;
   }
 
-  @Override
-  public void close() throws InterruptedException {
+  /** Call it on every way out. */
+  void end() throws InterruptedException {
     withdraw();
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
