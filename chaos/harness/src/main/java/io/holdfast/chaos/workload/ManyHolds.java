@@ -100,12 +100,14 @@ final class ManyHolds {
     Caller caller = new Caller(context, owner.driver());
     unchecked.add(lock);
     return scenes
-        .acquire(caller, lock, scenes.steps(2))
+        .acquire(caller, lock, scenes.ttl.dividedBy(2))
         .thenCompose(
             held ->
                 ifPresent(
                     held,
                     it -> {
+                      // A slow library would otherwise lose its first holds before it has many.
+                      it.hold().retain();
                       holds.add(new Own(caller, it));
                       if (holds.stream().filter(ManyHolds::isValid).count() >= HOLDS_MIN) {
                         scenes.played(CallKind.MANY_LOCKS);
