@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ final class OpenTransactions implements TransactionExecutionListener {
     if (failure == null) {
       Map<TransactionExecution, OpenTransactions> open = OF_THREAD.get();
       if (open == null) {
-        open = new IdentityHashMap<>(2);
+        open = new HashMap<>(2);
         OF_THREAD.set(open);
       }
       open.put(transaction, this);
