@@ -119,7 +119,7 @@ final class Phases {
         digests) {
       warmUp();
       Draft draft = plan(nemeses);
-      limitLength(draft);
+      announceLength(draft);
       startObservers(draft.plan(), sampler);
       injectFaults(draft);
       heal();
@@ -201,7 +201,7 @@ final class Phases {
   }
 
   /** Follows the first grant, because the waits depend on the leases that the service grants. */
-  private void limitLength(Draft draft) {
+  private void announceLength(Draft draft) {
     RunLength length =
         RunLength.of(
             draft,
@@ -210,7 +210,7 @@ final class Phases {
             Outlasting.millis(settings).orElse(0L),
             recovery.limitMillis() + workloads.finishMillisMax());
     clock.say(length.notice());
-    at(length.stopMillis(), () -> stop(length.stoppedWhy(), Optional.empty()));
+    at(length.millis(), () -> clock.say(length.warning()));
   }
 
   /** Follows the warm-up, because some peers talk to each other only when they have clients. */

@@ -6,17 +6,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The longest duration of a run, which it states before its first fault and then enforces. Each
- * wait has a timeout of its own, but they add up to hours. So this allows for the usual wait before
- * each fault, for one slow recovery, and for a slow end.
+ * The longest duration of a run, which it states before its first fault. Each wait has a timeout of
+ * its own, but they add up to hours. So this allows for the usual wait before each fault, for one
+ * slow recovery, and for a slow end. A run that takes longer still, as with a user's fault that
+ * needs minutes to heal, warns and keeps its verdict.
  *
  * @param minutes on the run's clock
  */
 record RunLength(long minutes) {
   private static final long MINUTE_MILLIS = 60_000;
 
-  /** A run stops this much earlier, to heal its fault and to collect the peers' files. */
-  private static final long STOP_MILLIS = 30_000;
+  /** For collecting the peers' files. */
+  private static final long COLLECT_MILLIS = 30_000;
 
   /**
    * @param limitMillis when the time limit ends. The round that has begun by then is completed
@@ -27,7 +28,7 @@ record RunLength(long minutes) {
   static RunLength of(
       Draft draft, long limitMillis, long waitMillis, long outlastingMillis, long endingMillis) {
     Map<Long, Long> rounds = new HashMap<>();
-    long millis = limitMillis + endingMillis + STOP_MILLIS;
+    long millis = limitMillis + endingMillis + COLLECT_MILLIS;
     for (Planned fault : draft.plan().faults()) {
       if (fault.scenes()) {
         millis += SceneDirector.TRIES_MAX * outlastingMillis;
@@ -42,18 +43,16 @@ record RunLength(long minutes) {
     return new RunLength((millis + MINUTE_MILLIS - 1) / MINUTE_MILLIS);
   }
 
-  /** When a run that has not ended is stopped. */
-  long stopMillis() {
-    return minutes * MINUTE_MILLIS - STOP_MILLIS;
+  long millis() {
+    return minutes * MINUTE_MILLIS;
   }
 
   String notice() {
     return "the run takes at most %d min, and its history is then checked".formatted(minutes);
   }
 
-  String stoppedWhy() {
-    return ("the run did not end within its longest duration of %d min; raise --time-limit if its"
-            + " faults or recoveries are slow")
+  String warning() {
+    return "warning: the run takes longer than %d min, because its faults or recoveries are slow"
         .formatted(minutes);
   }
 }

@@ -28,7 +28,7 @@ class RunLengthTest {
     assertThat(of(List.of()).minutes()).isEqualTo(7);
     assertThat(of(six, 20_000L, 40_000L).minutes()).isEqualTo(9);
     assertThat(of(six).minutes()).isEqualTo(13);
-    assertThat(of(six).stopMillis()).isEqualTo(12 * MINUTE + MINUTE / 2);
+    assertThat(of(six).millis()).isEqualTo(13 * MINUTE);
   }
 
   @Test
