@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -30,6 +32,8 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -155,6 +159,16 @@ class UpdateTrapsContractTest {
     inTransaction(() -> inAudit(this::deposit));
     inAudit(this::deposit);
     assertThat(log.lines()).singleElement().asString().contains("several transaction managers", "deposit");
+  }
+
+  @Test
+  void aManagerOutsideItsScopeDoesNotPreventTheStart() {
+    ProxyFactory scoped = new ProxyFactory(ConfigurableTransactionManager.class, PlatformTransactionManager.class);
+    scoped.addAdvice((MethodInterceptor) call -> {
+      throw new IllegalStateException("the scope is not active");
+    });
+    Object proxy = scoped.getProxy();
+    assertThat(context.getBean(UpdateTraps.class).postProcessAfterInitialization(proxy, "ofTenant") == proxy).isTrue();
   }
 
   @Test

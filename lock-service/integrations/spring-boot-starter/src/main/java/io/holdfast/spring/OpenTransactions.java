@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
@@ -21,9 +22,13 @@ final class OpenTransactions implements TransactionExecutionListener {
 
   private OpenTransactions() {}
 
-  /** Does nothing unless the bean manages the transactions of threads. */
+  /**
+   * Does nothing unless the bean manages the transactions of threads. A proxy's target is a bean of
+   * its own, which may not exist yet outside its scope.
+   */
   static void follow(Object bean) {
     if (bean instanceof PlatformTransactionManager
+        && !AopUtils.isAopProxy(bean)
         && bean instanceof ConfigurableTransactionManager manager) {
       // A copy, because the application may have set an immutable collection.
       List<TransactionExecutionListener> listeners =
