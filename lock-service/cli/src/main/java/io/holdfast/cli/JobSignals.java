@@ -26,6 +26,9 @@ final class JobSignals implements AutoCloseable {
 
   private static final Duration UNTIL_ALL = Duration.ofMillis(100);
 
+  private static final int SIGINT = 2;
+  private static final int SIGTERM = 15;
+
   private final List<Runnable> formerHandlers = new ArrayList<>();
 
   // Written under the monitor.
@@ -105,12 +108,20 @@ final class JobSignals implements AutoCloseable {
     if (name.equals("INT") && !(sentToGroup && hasTerminal())) {
       return false;
     }
-    if (sentToGroup) {
+    if (sentToGroup && !showsStopSignal()) {
       closeWitnesses();
       witnesses = new Witnesses();
       mayHaveMissedIt = false;
     }
     return sentToGroup || job.signal(name);
+  }
+
+  /** Then {@link #reachOfStop} needs these witnesses: systemd can send HUP right after it. */
+  private boolean showsStopSignal() {
+    Witnesses now = witnesses;
+    return now != null
+        && (now.inGroup().wasKilledBy(SIGTERM)
+            || (now.inGroup().wasKilledBy(SIGINT) && !hasTerminal()));
   }
 
   private void closeWitnesses() {

@@ -72,6 +72,18 @@ final class SignalWitness {
     return cat != null && (cat.waitFor(time.toMillis(), TimeUnit.MILLISECONDS) || isSignalled());
   }
 
+  /** Call it once it {@linkplain #isSignalled is signalled}. Only the first signal counts. */
+  boolean wasKilledBy(int signal) {
+    try {
+      return cat != null
+          && cat.waitFor(ECHO_MILLIS_MAX, TimeUnit.MILLISECONDS)
+          && cat.exitValue() == JobGuard.SIGNALLED + signal;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
   void close() {
     if (cat != null) {
       cat.destroy();

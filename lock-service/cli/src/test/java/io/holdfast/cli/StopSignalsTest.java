@@ -118,6 +118,24 @@ class StopSignalsTest {
     assertThat(isHeld()).isFalse();
   }
 
+  /** systemd follows its signal with SIGHUP in login sessions, and with SendSIGHUP. */
+  @Test
+  void aSighupThatFollowsDoesNotHideWhereTheStopSignalWasSent() throws Exception {
+    start("lock --grace=1h", "trap '' HUP; exec $0 job", "job");
+
+    // A suspended wrapper gets both at once, and handles SIGHUP first.
+    wrapper.signal("STOP");
+    wrapper.signalGroup("TERM");
+    wrapper.signalGroup("HUP");
+    wrapper.awaitOutput("job got TERM");
+    wrapper.signal("CONT");
+
+    await("the wrapper's turn").pollDelay(QUIET).until(() -> true);
+    assertSignalsStay("job got TERM");
+    finish("job");
+    assertThat(wrapper.awaitExit()).isEqualTo(143);
+  }
+
   @Test
   void aWorkerOutsideTheGroupGetsSigtermWhenTheCommandHasExited() throws Exception {
     start("lock --grace=1h", "setsid $0 worker & exec $0 job", "job", "worker");
