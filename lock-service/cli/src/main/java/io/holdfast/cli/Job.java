@@ -209,8 +209,7 @@ final class Job {
       awaitSeen(time.minusNanos(System.nanoTime() - startNanos));
     } else if (commandFirst && !terminating) {
       Duration time = Durations.shorter(grace, timeMax);
-      announceEnd(time);
-      command.toHandle().destroy();
+      announceEnd(time).ifPresentOrElse(JobGuard::terminateCommand, command.toHandle()::destroy);
       endsWithin(time);
     }
     end();
@@ -221,17 +220,22 @@ final class Job {
     return grace.equals(Durations.FOREVER) ? UNTIL_SIGTERM_DEFAULT : grace;
   }
 
-  /** Notes the descendants while their parents live, and lets the guard end them after a time. */
-  private void announceEnd(Duration wait) {
+  /**
+   * Notes the descendants while their parents live, and lets the guard end them after a time.
+   *
+   * @return the guard, if it does that
+   */
+  private Optional<JobGuard> announceEnd(Duration wait) {
     try {
       if (guard.isPresent()) {
         guard.get().announceEnd(wait);
-        return;
+        return guard;
       }
     } catch (IOException noGuard) {
       // This process ends them itself.
     }
     command.descendants().forEach(seen::add);
+    return Optional.empty();
   }
 
   /** Ends the command and all that it started, and waits until they are gone. */

@@ -44,9 +44,10 @@ final class JobGuard {
    * reads. Times are hundredths of a second.
    *
    * <p>The word {@code end} has the time until which the processes may finish by themselves. Before
-   * that time, {@code outsiders} sends SIGTERM to those outside this process's group. The guard
-   * reports the processes that it signals on its output, but no more than fit into a pipe. If it
-   * acts alone, it also names them on standard error, afterwards, because that write can block.
+   * that time, {@code first} sends SIGTERM to the command, and {@code outsiders} to those outside
+   * this process's group. The guard reports the processes that it signals on its output, but no
+   * more than fit into a pipe. If it acts alone, it also names them on standard error, afterwards,
+   * because that write can block.
    *
    * <p>A process in the command's session is work, and one whose session still has its leader is a
    * daemon. A session without a leader is left by a double fork, but also by {@code su -c}. There,
@@ -181,6 +182,7 @@ final class JobGuard {
             { end_by $((value + grace)) "$value"; [ ! "$waits" ] || report_strays; echo done >"/proc/$$/fd/0"; } &
             ending=$value
             ;;
+          first) [ ! -e stat ] || kill -TERM $command ;;
           outsiders) read_clock; [ "$now" -ge "${ending:-0}" ] || end_outsiders ;;
           *) break ;;
         esac
@@ -312,6 +314,14 @@ final class JobGuard {
     revive();
     tellState();
     return script;
+  }
+
+  /**
+   * After {@link #announceEnd}, sends SIGTERM to the command alone. The script does it, because it
+   * must first have seen the descendants that have no mark.
+   */
+  void terminateCommand() {
+    tell("first");
   }
 
   /** After {@link #announceEnd}, sends SIGTERM to those that a signal to our group has missed. */

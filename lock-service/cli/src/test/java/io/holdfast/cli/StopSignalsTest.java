@@ -47,6 +47,10 @@ class StopSignalsTest {
       until [ -e "${0%/*}/$1" ] || [ ! -e "$0" ]; do sleep 0.05; done 2>/dev/null
       """;
 
+  /** It can be found only while its parent lives. */
+  private static final String WORKER_WITHOUT_MARKS =
+      "prlimit --locks=unlimited env -u HOLDFAST_JOB $0 worker";
+
   /** Longer than the wrapper waits for a signal to reach its group. */
   private static final Duration QUIET = Duration.ofSeconds(1);
 
@@ -178,10 +182,9 @@ class StopSignalsTest {
 
   @Test
   void theCommandCanBeStoppedBeforeItsWorkers() throws Exception {
-    String withoutMarks = "prlimit --locks=unlimited env -u HOLDFAST_JOB $0 worker";
     start(
         "lock --stop-command-first --grace=forever",
-        withoutMarks + " & exec $0 job",
+        WORKER_WITHOUT_MARKS + " & exec $0 job",
         "job",
         "worker");
 
@@ -193,6 +196,17 @@ class StopSignalsTest {
     assertThat(isHeld()).isTrue();
     finish("worker");
     assertThat(wrapper.awaitExit()).isEqualTo(143);
+  }
+
+  @Test
+  void aCommandThatIsStoppedFirstAndDiesAtOnceLeavesNoWorker() throws Exception {
+    String script = WORKER_WITHOUT_MARKS + " & exec sleep 600";
+    start("lock --stop-command-first --grace=1h", script, "worker");
+
+    wrapper.signal("TERM");
+
+    assertSignalsStay("worker got TERM");
+    assertThat(isHeld()).isTrue();
   }
 
   @Test
