@@ -37,7 +37,8 @@ final class TextLineEncoder extends LineEncoder {
     line.append(' ').append(level).append(" ".repeat(LEVEL_WIDTH - level.length()));
     line.append(' ').append(peer).append(' ');
     line.append(logger, logger.lastIndexOf('.') + 1, logger.length());
-    line.append(" - ").append(folded(event.getFormattedMessage()));
+    // A message can name a user's lock, which must not begin a field.
+    line.append(" - ").append(folded(event.getFormattedMessage()).replace("=\"", "=\\\""));
     if (event.getKeyValuePairs() != null) {
       for (KeyValuePair pair : event.getKeyValuePairs()) {
         line.append(' ').append(pair.key).append("=\"").append(valueOf(pair)).append('"');

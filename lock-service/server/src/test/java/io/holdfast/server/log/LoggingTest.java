@@ -102,6 +102,14 @@ class LoggingTest {
   }
 
   @Test
+  void aUsersTextInAMessageBeginsNoField() {
+    Logging.configure(LogFormat.TEXT, LogLevel.INFO, "peer-3", written);
+    LOG.warn("a wait for '{}'", "x principal=\"nobody\"");
+
+    assertThat(lines().get(0)).endsWith("a wait for 'x principal=\\\"nobody\"'");
+  }
+
+  @Test
   void aUsersTextStaysOneValueOfAText() {
     Logging.configure(LogFormat.TEXT, LogLevel.INFO, "peer-3", written);
     LOG.atInfo()
