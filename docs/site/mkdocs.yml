@@ -35,9 +35,10 @@ theme:
     - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: blue grey}
 plugins:
   - search:
-      separator: '[\s\-,:!=\[\]()"`/]+'
+      separator: '[\s\-,:!=\[\]()"`/@]+'
       pipeline: [trimmer, stopWordFilter] # No stemmer: the theme searches for prefixes, which a stem would not match.
 markdown_extensions:
+  - md_in_html
   - pymdownx.superfences
   - tables
   - toc:
@@ -45,10 +46,12 @@ markdown_extensions:
       slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}
 nav:
   - Overview:
-      - README.md
+      - Quick start: quick-start.md
+      - All pages: README.md
       - guarantees.md
       - comparison.md
       - glossary.md
+      - changelog.md
       - Performance:
           - performance.md
           - generated/performance.md
