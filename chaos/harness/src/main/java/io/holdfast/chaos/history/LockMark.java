@@ -28,8 +28,13 @@ public enum LockMark {
     recorder.mark(lock, function, clause);
   }
 
+  /** Whether the mark is of this kind. */
+  public boolean is(Mark mark) {
+    return function.equals(mark.function());
+  }
+
   /** Whether the mark is one of these. */
   public static boolean includes(Mark mark) {
-    return Arrays.stream(values()).anyMatch(it -> it.function.equals(mark.function()));
+    return Arrays.stream(values()).anyMatch(it -> it.is(mark));
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.Expiry;
+import io.holdfast.chaos.history.LockMark;
 import io.holdfast.chaos.judge.Vacancy.Request;
 import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunRecord;
@@ -43,6 +44,7 @@ final class StuckLocks {
   static final String NAME = "lease-expiry";
 
   private static final String RULE = "a lock is freed after its lease";
+  private static final long MARK_LEAD_MILLIS = 50;
 
   /** The workload that lets a client crash after the faults, when nothing restarts its lease. */
   private static final String CRASHES = "session-expiry";
@@ -272,6 +274,18 @@ final class StuckLocks {
             .filter(start -> met.isEmpty() && start > end && start <= due)
             .min()
             .orElse(end);
-    return new Finding(NAME, from, at, null, text, lock);
+    return new Finding(NAME, from, at, null, text + abortedCall(lock, lease), lock);
+  }
+
+  /** The last call that a scene ended early during the lease, which is the likely cause. */
+  private String abortedCall(String lock, Span lease) {
+    // A call that is cancelled beforehand has its mark just before its invocation.
+    Span during = new Span(lease.fromMillis() - MARK_LEAD_MILLIS, lease.toMillis());
+    return history.marks().stream()
+        .filter(it -> LockMark.ABORTED.is(it) && it.process().equals(lock))
+        .filter(it -> during.contains(it.timeNanos() / 1_000_000))
+        .reduce((earlier, later) -> later)
+        .map(it -> "; before that, " + it.detail())
+        .orElse("");
   }
 }

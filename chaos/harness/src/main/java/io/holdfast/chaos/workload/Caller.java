@@ -13,6 +13,7 @@ import io.holdfast.chaos.history.Outcomes;
 import io.holdfast.chaos.history.Value;
 import io.holdfast.checker.history.History;
 import io.holdfast.pages.Html;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -125,6 +126,13 @@ public final class Caller {
     return acquire(LockRequest.exclusive(sent.lock(), sent.owner(), sent.timeout()), sent);
   }
 
+  /**
+   * Lets the library wait, but records a single try, whose refusal claims that the lock is held.
+   */
+  CompletableFuture<Optional<Held>> acquireAsTry(LockRequest sent) {
+    return acquire(LockRequest.exclusive(sent.lock(), sent.owner(), Duration.ZERO), sent);
+  }
+
   private CompletableFuture<Optional<Held>> acquire(LockRequest wish, LockRequest sent) {
     boolean tokenless =
         lacksTokens(wish)
@@ -149,7 +157,7 @@ public final class Caller {
                 return Optional.empty();
               }
               if (hold.isEmpty()) {
-                refused(open, wish, isReleasing || mayQueue());
+                refused(open, wish, isReleasing || (sent.timeout().isZero() && mayQueue()));
                 return Optional.empty();
               }
               long token =
@@ -209,7 +217,7 @@ public final class Caller {
   }
 
   /** A library that waits may refuse a free lock because of its queue, or have no single try. */
-  private boolean mayQueue() {
+  boolean mayQueue() {
     return CallScenes.kindsOf(context).contains(CallKind.WAIT);
   }
 

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.chaos.driver.CallControl;
 import io.holdfast.chaos.driver.CallKind;
 import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.history.LockMark;
 import io.holdfast.chaos.workload.Caller.Held;
 import java.time.Duration;
@@ -13,8 +14,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -41,6 +45,9 @@ final class ManyHolds {
   /** The rival asks for every such lock while it is held. */
   private static final int CHALLENGE_EVERY = 12;
 
+  /** The waits in vain, with a control granted after each, that show a lock to be taken. */
+  private static final int REFUSALS_MIN = 5;
+
   private enum Order {
     OLDEST_FIRST,
     NEWEST_FIRST,
@@ -57,6 +64,9 @@ final class ManyHolds {
 
   /** The locks that the thread has asked for, and that the rival has not had since. */
   private final Deque<String> unchecked = new ArrayDeque<>();
+
+  /** Those that the thread got in this round, and in whose queue nobody has been. */
+  private final Set<String> unqueued = new HashSet<>();
 
   private int rounds;
 
@@ -81,6 +91,7 @@ final class ManyHolds {
 
   private CompletableFuture<Void> round() {
     int round = rounds++;
+    unqueued.clear();
     List<Own> holds = new ArrayList<>();
     CallControl.of(owner.driver()).shareNewThread();
     boolean isLong = context.has(Capability.LEASES) && round % LONG_ROUND_EVERY == 2;
@@ -109,6 +120,7 @@ final class ManyHolds {
                       // A slow library would otherwise lose its first holds before it has many.
                       it.hold().retain();
                       holds.add(new Own(caller, it));
+                      unqueued.add(lock);
                       if (holds.stream().filter(ManyHolds::isValid).count() >= HOLDS_MIN) {
                         scenes.played(CallKind.MANY_LOCKS);
                       }
@@ -137,6 +149,7 @@ final class ManyHolds {
   }
 
   private CompletableFuture<Void> challenge(Own own) {
+    unqueued.remove(own.held().hold().lock());
     return own.caller().certify(own.held())
         ? scenes
             .acquire(rival, own.held().hold().lock(), Duration.ofMillis(1))
@@ -166,8 +179,9 @@ final class ManyHolds {
     if (lock == null || scenes.loops.isDraining()) {
       return completedFuture(null);
     }
-    return scenes
-        .acquire(rival, lock, Duration.ZERO)
+    return (rival.mayQueue() && unqueued.contains(lock)
+            ? askBesideAControl(lock, REFUSALS_MIN)
+            : scenes.acquire(rival, lock, Duration.ZERO))
         .thenCompose(held -> held.isPresent() ? completedFuture(held) : scenes.obtain(rival, lock))
         .thenCompose(
             held ->
@@ -177,5 +191,35 @@ final class ManyHolds {
                       unchecked.remove();
                       return rival.giveBack(it).thenCompose(done -> check());
                     }));
+  }
+
+  /**
+   * A library that waits only says "not in time", which a slow service explains too. It does not
+   * explain that the same client gets another lock at once, again and again, between its waits for
+   * this one. So the last of those waits counts as a refusal.
+   */
+  private CompletableFuture<Optional<Held>> askBesideAControl(String lock, int asksLeft) {
+    LockRequest request = LockRequest.exclusive(lock, rival.owner(), scenes.steps(1));
+    if (asksLeft == 1) {
+      return rival.acquireAsTry(request);
+    }
+    return rival
+        .acquire(request)
+        .thenCompose(
+            held ->
+                held.isPresent()
+                    ? completedFuture(held)
+                    : getsControl()
+                        .thenCompose(
+                            isQuick ->
+                                isQuick
+                                    ? askBesideAControl(lock, asksLeft - 1)
+                                    : completedFuture(held)));
+  }
+
+  private CompletableFuture<Boolean> getsControl() {
+    return scenes
+        .acquire(rival, context.prefix() + "many.control", scenes.steps(1).dividedBy(3))
+        .thenCompose(held -> ifPresent(held, rival::giveBack).thenApply(done -> held.isPresent()));
   }
 }

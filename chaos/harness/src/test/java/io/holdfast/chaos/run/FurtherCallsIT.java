@@ -46,12 +46,13 @@ class FurtherCallsIT {
     "java, wait, , wait.*(double grant|grant before expiry)",
     "python, wait, , wait.*(double grant|grant before expiry)",
     "node, wait, , wait.*(double grant|grant before expiry)",
-    "java, cancel, , cancel",
+    "java, cancel, , 'cancel.*before that, process \\d+ cancelled its acquire'",
     "python, cancel, , cancel",
     "node, cancel, , cancel",
     "java, manyLocks, , many.59",
     "python, manyLocks, , many.59",
     "node, manyLocks, , many.59",
+    "java, forgets, , many.59.*busy while free",
     "java, resend, client-partition, broken-connection",
     "java, lateTtl, client-kill, death"
   })

@@ -34,7 +34,7 @@ final class QueueDriver implements AutoCloseable {
     String bug = args[0];
     Option[] options =
         switch (bug) {
-          case "none" -> Option.values();
+          case "none", "forgets" -> Option.values();
           case "wait" -> new Option[] {Option.WAIT};
           case "cancel" -> new Option[] {Option.CANCEL};
           case "manyLocks" -> new Option[] {Option.MANY_LOCKS};
@@ -81,7 +81,11 @@ final class QueueDriver implements AutoCloseable {
       call("persist");
       throw new InterruptedException();
     }
-    boolean leaks = HOLDS.get().incrementAndGet() == 60 && bug.equals("manyLocks");
+    boolean isSixtieth = HOLDS.get().incrementAndGet() == 60;
+    if (isSixtieth && bug.equals("forgets")) {
+      return server; // Only its TTL frees the lock.
+    }
+    boolean leaks = isSixtieth && bug.equals("manyLocks");
     return () -> {
       try (server) {
         call(leaks ? "persist" : "leave");
