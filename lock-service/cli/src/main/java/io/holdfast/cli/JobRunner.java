@@ -74,7 +74,7 @@ final class JobRunner {
       names = "--stop-command-first",
       description =
           "On a stop signal, send SIGTERM to the command alone, so that it can drain its workers."
-              + " What remains after its exit or --grace is terminated.")
+              + " What remains after its exit or --grace is terminated. The supervisor must signal only this process, as with 'timeout --foreground' or systemd's KillMode=mixed.")
   private boolean stopsCommandFirst;
 
   @Option(

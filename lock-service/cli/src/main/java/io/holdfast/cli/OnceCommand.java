@@ -63,6 +63,7 @@ final class OnceCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
   @Mixin private JobRunner runner;
+  @Mixin private WaitNotice notice;
 
   @Option(
       names = "--wait",
@@ -155,7 +156,12 @@ final class OnceCommand implements Callable<Integer> {
         output,
         (wanted, attempts) -> {
           PeriodLock standby = runner.periodOptions().apply(wanted, period).standBy();
-          PeriodResult answer = JobRunner.withinWait(left, standby::acquire);
+          PeriodResult answer =
+              notice.during(
+                  runner.lock(),
+                  runner.connection(),
+                  output::sayNow,
+                  () -> JobRunner.withinWait(left, standby::acquire));
           if (!answer.granted()) {
             return afterSkip(answer, output);
           }

@@ -79,6 +79,7 @@ final class PendingAcquire {
     try {
       Response<Reply> answer = admin.acquire(acquire);
       mayBeGranted = !(answer.reply() instanceof Reply.Busy);
+      stayIfSignalled(); // The withdrawal is answered as if the lock were busy.
       return answer;
     } catch (Problem problem) {
       mayBeGranted = wasQueued || problem.mayHaveTakenEffect();

@@ -27,7 +27,7 @@ final class WaitNotice {
       names = "--show-holder",
       description =
           "After 5s of waiting, name the lock's holder on standard error. That is the default at a"
-              + " terminal, and if the holder is the enclosing 'holdfast lock'. It needs the read"
+              + " terminal, and if the holder is the enclosing job. It needs the read"
               + " permission.")
   private boolean requested;
 

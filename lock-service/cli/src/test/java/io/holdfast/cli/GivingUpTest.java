@@ -103,6 +103,7 @@ class GivingUpTest {
     command.signal("TERM");
 
     command.awaitExit();
+    assertThat(command.output()).isEmpty();
     assertThat(state().waiters()).singleElement().matches(it -> it.owner().equals("other"));
     admin.endSession(holder, null);
     assertThat(other.awaitExit()).isZero();
@@ -188,7 +189,10 @@ class GivingUpTest {
     List<CommandProcess> silent =
         List.of(waiting("lock", "true"), waiting(ACQUIRE), waiting(inAnotherJob, "lock", "true"));
     List<CommandProcess> enclosed =
-        List.of(waiting(nested, "lock", "true"), waiting(nested, ACQUIRE + " --session=" + holder));
+        List.of(
+            waiting(nested, "lock", "true"),
+            waiting(nested, "once --every=1h --wait=1h", "true"),
+            waiting(nested, ACQUIRE + " --session=" + holder));
     List<CommandProcess> asked =
         List.of(waiting("lock --show-holder", "true"), waiting(terminal, ACQUIRE));
 
