@@ -67,13 +67,15 @@ public sealed interface Event extends ServerMessage {
     }
   }
 
-  /** Why a hold has {@linkplain Change#EXPIRED expired}. Later versions may add causes. */
+  /**
+   * Why a hold has ended, where its {@link Change} does not say so. Later versions may add causes.
+   */
   enum Cause implements WireNamed {
     /** Its session got no keep-alive for a TTL. */
     SESSION_EXPIRED,
     /** Its client or an administrator closed its session. */
     SESSION_CLOSED,
-    /** It lasted as long as its acquire allowed. */
+    /** It lasted as long as its acquire allowed. Then it has expired, or was released. */
     MAX_HOLD
   }
 
@@ -224,7 +226,7 @@ public sealed interface Event extends ServerMessage {
    * @param timeMillis the leader's wall clock in the entry, or 0; it may step back, so order events
    *     by their index
    * @param client how the client of the hold describes itself, shortened; may be empty
-   * @param cause only with {@link Change#EXPIRED}; null if unknown
+   * @param cause of the end of a hold; null if there is no more to say, and from older peers
    */
   record LockChanged(
       long watch,

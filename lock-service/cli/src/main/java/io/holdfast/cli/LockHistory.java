@@ -38,9 +38,8 @@ record LockHistory(List<Hold> holds, @Nullable Long firstIndex, @Nullable String
       if (end == null) {
         return null;
       }
-      return end.type().equals("expired")
-          ? Objects.requireNonNullElse(end.cause(), "unknown")
-          : end.type();
+      return Objects.requireNonNullElse(
+          end.cause(), end.type().equals("expired") ? "unknown" : end.type());
     }
   }
 

@@ -332,7 +332,7 @@ class ConsoleTest {
 
     go("#/lock/reports%2Fnightly");
     browser.await(
-        "/^settlement on app-1.*Token 1, from [-\\d :]+UTC until [-\\d :]+UTC: session closed/.test("
+        "/^settlement on app-1[^]*Token 1, from [-\\d :]+UTC until [-\\d :]+UTC: session closed/.test("
             + text(".holds li")
             + ")");
   }

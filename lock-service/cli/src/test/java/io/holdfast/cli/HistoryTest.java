@@ -11,6 +11,7 @@ import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Lease;
 import io.holdfast.client.LockChange;
 import java.net.URI;
 import java.nio.file.Files;
@@ -99,6 +100,9 @@ class HistoryTest {
         .containsPattern("(?m)^7 +\\S+Z +- +still held ")
         .containsPattern("This peer remembers events from log index 1, \\S+Z\\.");
     assertRecords("leaseLost", holds);
+    await("the forced release")
+        .until(
+            () -> Files.readString(cluster.plan().peer(1).logFile()).contains("client=\"stuck\""));
 
     cluster.killAll();
     cluster.startAll();
@@ -146,6 +150,24 @@ class HistoryTest {
                 Optional.empty()));
   }
 
+  @Test
+  void aClientThatReleasesUnderItsWorkAtTheMaximumHoldTimeIsOnRecord() throws Exception {
+    try (HoldfastClient client = HoldfastClient.connect(cluster.plan().clientAddresses().get(0))) {
+      client.lock("overrun").maxHold(HOUR).acquire().close();
+      Lease overdue = client.lock("overrun").maxHold(Duration.ofMillis(500)).acquire();
+      client.lock("overrun").acquireAsync().join().close();
+      assertThat(overdue.isValid()).isFalse();
+    }
+
+    assertThat(awaitSameHoldsOnEveryPeer("overrun", 3).findValuesAsText("cause"))
+        .containsExactly("released", "max-hold", "released");
+    await("its record")
+        .until(
+            () ->
+                Files.readString(cluster.plan().peer(1).logFile())
+                    .matches("(?s).*leaseLost cause=.max-hold[^\n]*overrun.*"));
+  }
+
   private static long hold(String lock, String client, Duration ttl, long holdMillis)
       throws Exception {
     long session = admin.openSession(ttl, client).session();
@@ -191,7 +213,9 @@ class HistoryTest {
               .until(
                   () ->
                       Files.readAllLines(peer.logFile()).stream()
-                          .filter(it -> it.contains("audit - " + name + " "))
+                          .filter(
+                              it ->
+                                  it.contains("audit - " + name + " ") && it.contains("orders/42"))
                           .toList(),
                   it -> it.size() >= 2);
       assertThat(records).hasSize(2);

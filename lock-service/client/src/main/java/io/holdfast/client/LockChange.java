@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param time the leader's wall clock when it wrote the entry; it may step back, so order changes
  *     by their index
  * @param client how the client of the hold concerned describes itself, shortened
- * @param cause why the hold has {@linkplain Type#EXPIRED expired}
+ * @param cause why the hold has {@linkplain Type#EXPIRED expired}, or that it was released only at
+ *     its maximum hold time
  */
 public record LockChange(
     long index,

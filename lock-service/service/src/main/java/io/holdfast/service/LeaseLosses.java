@@ -44,12 +44,8 @@ final class LeaseLosses {
     this.replayed = replayed;
   }
 
-  /** Takes a hold that has ended in the current entry, for whatever cause. */
-  void freed(LockEvent.Freed freed) {
-    Event.Cause cause = LockChanges.causeOf(freed);
-    if (cause != Event.Cause.SESSION_EXPIRED && cause != Event.Cause.MAX_HOLD) {
-      return;
-    }
+  /** Takes a hold that has ended in the current entry, by an expiry or its maximum hold time. */
+  void lost(LockEvent.Freed freed) {
     endIntervalIfDue();
     if (reported == 0) {
       beganNanos = context.nowNanos();
@@ -75,8 +71,8 @@ final class LeaseLosses {
     }
     long timeMillis = context.machine().entryWallMillis();
     for (List<LockEvent.Freed> holds : ofEntry.values()) {
-      boolean isMaxHold = holds.get(0).cause() == LockEvent.FreeCause.HOLD_EXPIRED;
-      Event.Cause cause = isMaxHold ? Event.Cause.MAX_HOLD : Event.Cause.SESSION_EXPIRED;
+      boolean hasExpired = holds.get(0).cause() == LockEvent.FreeCause.EXPIRED;
+      Event.Cause cause = hasExpired ? Event.Cause.SESSION_EXPIRED : Event.Cause.MAX_HOLD;
       context.settings().authority().leasesLost(new LeaseLoss(holds, cause, timeMillis, replayed));
     }
     ofEntry.clear();

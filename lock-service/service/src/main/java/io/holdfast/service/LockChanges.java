@@ -24,8 +24,9 @@ final class LockChanges {
    * Null if the event is not for watchers.
    *
    * @param timeMillis the leader's wall clock in the event's entry, or 0
+   * @param cause as {@link HoldEnds} gives it
    */
-  static Event.@Nullable LockChanged of(LockEvent event, long timeMillis) {
+  static Event.@Nullable LockChanged of(LockEvent event, long timeMillis, @Nullable Cause cause) {
     LockChanges entry = new LockChanges(event.index(), timeMillis);
     return switch (event.kind()) {
       case GRANTED -> {
@@ -33,7 +34,7 @@ final class LockChanges {
         yield entry.ofHold(
             Change.GRANTED, granted.lock(), granted.holder(), granted.client(), null);
       }
-      case FREED -> entry.freed((LockEvent.Freed) event);
+      case FREED -> entry.freed((LockEvent.Freed) event, cause);
       case QUEUED -> entry.queued((LockEvent.Queued) event);
       case VALUE_CHANGED -> entry.valueChanged((LockEvent.ValueChanged) event);
       case SESSION_OPENED,
@@ -47,24 +48,14 @@ final class LockChanges {
     };
   }
 
-  /** Null for the ends that have a type of their own. */
-  static @Nullable Cause causeOf(LockEvent.Freed freed) {
-    return switch (freed.cause()) {
-      case EXPIRED -> Cause.SESSION_EXPIRED;
-      case CLOSED -> Cause.SESSION_CLOSED;
-      case HOLD_EXPIRED -> Cause.MAX_HOLD;
-      case RELEASED, FORCED -> null;
-    };
-  }
-
-  private Event.LockChanged freed(LockEvent.Freed freed) {
+  private Event.LockChanged freed(LockEvent.Freed freed, @Nullable Cause cause) {
     Change change =
         switch (freed.cause()) {
           case RELEASED -> Change.RELEASED;
           case EXPIRED, CLOSED, HOLD_EXPIRED -> Change.EXPIRED;
           case FORCED -> Change.FORCED;
         };
-    return ofHold(change, freed.lock(), freed.holder(), freed.client(), causeOf(freed));
+    return ofHold(change, freed.lock(), freed.holder(), freed.client(), cause);
   }
 
   private Event.LockChanged ofHold(

@@ -15,6 +15,7 @@ import io.holdfast.locks.LimitsInForce;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.SessionView;
+import io.holdfast.locks.ShortText;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;
@@ -59,6 +60,7 @@ public final class PeerService implements EventLoop {
   private final Queries queries;
   private final Subscriptions subscriptions;
   private final Watches watches;
+  private final HoldEnds holdEnds = new HoldEnds();
   private final LeaseLosses losses;
   private final LeaseLosses replayedLosses;
   private final Backups backups;
@@ -687,6 +689,7 @@ public final class PeerService implements EventLoop {
 
     private void lookAgain(long index) {
       timers.reread();
+      holdEnds.forgetAll();
       watches.restartAfter(index);
       subscriptions.reviewAll();
       calls.tries().reviewAll();
@@ -694,8 +697,9 @@ public final class PeerService implements EventLoop {
 
     private void happened(LockEvent event, EntryId entry) {
       EventCounts.count(event, context.metrics());
-      if (event instanceof LockEvent.Freed freed && freed.cause() != LockEvent.FreeCause.RELEASED) {
-        audit(freed, context.node().core().isReplayed(entry));
+      Event.Cause cause = holdEnds.causeOf(event, context.machine().entryWallMillis());
+      if (event instanceof LockEvent.Freed freed) {
+        audit(freed, cause, entry);
       }
       timers.event(event);
       if (context.isReady()) {
@@ -703,20 +707,21 @@ public final class PeerService implements EventLoop {
       }
       subscriptions.event(event);
       calls.tries().event(event);
-      watches.event(event);
+      watches.event(event, cause);
     }
 
-    private void audit(LockEvent.Freed freed, boolean replayed) {
+    private void audit(LockEvent.Freed freed, Event.@Nullable Cause cause, EntryId entry) {
       if (freed.cause() == LockEvent.FreeCause.FORCED) {
-        Holder holder = freed.holder();
+        Holder holder = freed.holder().seen(0, ShortText.of(freed.client().description()));
         String principal =
             context.machine().session(holder.session()).map(SessionView::principal).orElse("");
+        boolean replayed = context.node().core().isReplayed(entry);
         context
             .settings()
             .authority()
-            .lockTaken(freed.lock(), holder, principal, freed.index(), replayed);
-      } else {
-        (replayed ? replayedLosses : losses).freed(freed);
+            .lockTaken(freed.lock(), holder, principal, entry.index(), replayed);
+      } else if (cause == Event.Cause.SESSION_EXPIRED || cause == Event.Cause.MAX_HOLD) {
+        (context.node().core().isReplayed(entry) ? replayedLosses : losses).lost(freed);
       }
     }
   }

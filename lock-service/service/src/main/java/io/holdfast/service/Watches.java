@@ -195,8 +195,8 @@ final class Watches {
   }
 
   /** Keeps an event that concerns a lock. */
-  void event(LockEvent event) {
-    Event.LockChanged change = LockChanges.of(event, context.machine().entryWallMillis());
+  void event(LockEvent event, Event.@Nullable Cause cause) {
+    Event.LockChanged change = LockChanges.of(event, context.machine().entryWallMillis(), cause);
     if (change != null) {
       window.add(change);
       fresh = true;

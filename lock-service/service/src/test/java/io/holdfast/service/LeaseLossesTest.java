@@ -60,7 +60,6 @@ class LeaseLossesTest {
   void anExpiryIsOneRecordForAllHoldsOfItsSession() {
     lose("billing", "", 3, FreeCause.EXPIRED);
     lose("billing", "", 1, FreeCause.HOLD_EXPIRED);
-    lose("billing", "", 1, FreeCause.CLOSED);
 
     assertThat(reported)
         .extracting(LeaseLoss::cause)
@@ -101,7 +100,7 @@ class LeaseLossesTest {
         new Holder(index, "main", new FencingToken(1), AcquireMode.exclusive(), 1, false);
     LockEvent.Client client = new LockEvent.Client("web", principal, address);
     for (int i = 0; i < holds; i++) {
-      losses.freed(new LockEvent.Freed(index, LockName.of("lock/" + i), holder, cause, client));
+      losses.lost(new LockEvent.Freed(index, LockName.of("lock/" + i), holder, cause, client));
     }
     losses.endEntry();
   }

@@ -83,7 +83,7 @@ class WatchesTest {
     Holder holder = new Holder(7, "", new FencingToken(1), AcquireMode.exclusive(), 1, false);
     for (long index = 1; index <= events; index++) {
       watches.event(
-          new LockEvent.Freed(index, LockName.of("a"), holder, LockEvent.FreeCause.RELEASED));
+          new LockEvent.Freed(index, LockName.of("a"), holder, LockEvent.FreeCause.RELEASED), null);
     }
   }
 

@@ -471,7 +471,7 @@ public final class ConfigKeys {
           "audit.file",
           path(),
           "File for the audit trail, as JSON lines: administrative requests, forced"
-              + " releases and rejected credentials. Unset: the main log.");
+              + " releases, expired holds and rejected credentials. Unset: the main log.");
 
   public static final ConfigKey<LogFormat> LOG_FORMAT =
       defaulted("log.format", choice(LogFormat.class), LogFormat.TEXT, "Format of the log.");

@@ -109,6 +109,7 @@ public final class AuditLog {
         .addKeyValue("principal", principal)
         .addKeyValue("token", holder.token().value())
         .addKeyValue("index", index)
+        .addKeyValue("client", holder.client())
         .log(replayed ? "revocationReplayed" : "lockTaken");
   }
 

@@ -44,6 +44,7 @@ export function open(app, lock) {
   let chain = null;
   let explained = { token: undefined, at: -EXPLAINED_MILLIS };
   let happened = null;
+  let firstTime;
   // Waiters' events, and all of an older peer, name no client, so the names are remembered from the holders and waiters seen.
   let clients = new Map();
 
@@ -60,8 +61,9 @@ export function open(app, lock) {
   /** What the peer saw before this page was opened. */
   async function remembered() {
     try {
-      const { events } = await ask("GET", lockPath(lock).replace("locks", "recent"));
-      return events.map((event) => ({ ...event, at: Date.now() - event.agoMillis }));
+      const recent = await ask("GET", lockPath(lock).replace("locks", "recent"));
+      firstTime = recent.firstTime;
+      return recent.events.map((event) => ({ ...event, at: Date.now() - event.agoMillis }));
     } catch {
       return [];
     }
@@ -171,7 +173,7 @@ export function open(app, lock) {
   }
 
   function history() {
-    return past((happened ?? []).map((event) => ({ client: clients.get(event.session), ...event })), shown.data.holders, EVENTS_SHOWN);
+    return past((happened ?? []).map((event) => ({ client: clients.get(event.session), ...event })), shown.data.holders, firstTime, EVENTS_SHOWN);
   }
 
   return {
@@ -183,7 +185,7 @@ export function open(app, lock) {
       shown.data === null ? (shown.problem === null ? h("p", { class: "waiting" }, "Loading...") : null) : [
         h("p", { class: "headline" }, headline(shown.data)),
         why(),
-        h("div", { class: "columns", key: "columns" },
+        shown.data.holders.length + shown.data.waiting === 0 ? history() : h("div", { class: "columns", key: "columns" },
           h("div", null, holders(shown.data), value(shown.data), shown.data.waiting === 0 ? null : history()),
           h("div", null, queue(shown.data) ?? history())),
       ],

@@ -42,7 +42,7 @@ function when(event) {
 
 /** The row of `holdfast history`. */
 function facts({ user, grant, end }) {
-  const cause = end?.type === "expired" ? CAUSES[end.cause] ?? end.cause ?? "expired, cause unknown" : end?.type;
+  const cause = CAUSES[end?.cause] ?? end?.cause ?? (end?.type === "expired" ? "expired, cause unknown" : end?.type);
   return h("span", { class: "facts" }, `Token ${count(user.token)}, `, grant === undefined ? "granted earlier" : ["from ", when(grant)],
     end === undefined ? null : [" until ", when(end)], ": ", h("b", null, cause ?? "still held"));
 }
@@ -67,15 +67,17 @@ function plot(recent, now) {
   }));
 }
 
-/** The section of a lock's page. Each event has the time `at` which it was seen. */
-export function past(events, holders, shownMax) {
+/** The section of a lock's page. Each event has the time `at` which it was seen. The peer remembers none before `firstTime`. */
+export function past(events, holders, firstTime, shownMax) {
   const recent = holds(events, holders);
   return h("section", { class: "card", key: "past" }, h("h2", null, "Recent activity"),
     recent.length === 0 ? null : [
       h("p", { class: "legend" }, h("i", { class: "wait" }), " waiting ", h("i", { class: "hold" }), " holding; the right edge is now"),
       plot(recent, Date.now()),
       recent.length > HOLDS_SHOWN ? h("p", { class: "quiet" }, h("code", null, "holdfast history"), " lists the earlier holds too.") : null],
-    events.length === 0 ? h("p", { class: "quiet" }, "This peer has no recent events for the lock.")
+    h("p", { class: "quiet" }, events.length === 0 ? "This peer has no recent events for the lock. " : null,
+      firstTime === undefined ? null : `The peer's memory reaches back to ${utc(firstTime)}. `, "The audit trail has older expiries and forced releases."),
+    events.length === 0 ? null
       : h("details", { key: "events" }, h("summary", null, "Events"),
         h("ol", { class: "events" }, events.slice(0, shownMax).map((event) => h("li", { key: `${event.index} ${event.type} ${event.session} ${event.token}` },
           h("time", null, utc(event.time ?? event.at)), event.owner === undefined ? "" : who(event), ` ${CHANGES[event.type] ?? event.type}`,
