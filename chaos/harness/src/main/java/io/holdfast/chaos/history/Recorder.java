@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,8 @@ public final class Recorder implements Flushable {
   private long lastGrantNanos;
   private long lastTrafficMillis = -1;
   private boolean usesLocks;
+  private long faultsBegun;
+  private long faultsEnded;
 
   /**
    * A recorder at the beginning of a history.
@@ -131,7 +134,21 @@ public final class Recorder implements Flushable {
    * @param who for example {@code nemesis} or {@code cluster}
    */
   public synchronized void mark(String who, String what, @Nullable Object detail) {
+    if (who.equals("nemesis")) {
+      faultsBegun += what.endsWith("-start") ? 1 : 0;
+      faultsEnded += what.endsWith("-stop") ? 1 : 0;
+    }
     write(who, "info", what, null, detail, null, null);
+  }
+
+  /** Returns a test of whether a fault has been in place at any time since this call. */
+  public synchronized BooleanSupplier watchForFaults() {
+    long endedBefore = faultsEnded;
+    return () -> faultsBegun() > endedBefore;
+  }
+
+  private synchronized long faultsBegun() {
+    return faultsBegun;
   }
 
   /** Whether a successful operation of this function means that a lock was granted. */

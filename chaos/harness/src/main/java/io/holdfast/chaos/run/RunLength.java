@@ -48,7 +48,7 @@ record RunLength(long minutes) {
   }
 
   String notice() {
-    return "the run takes at most %d min, and its history is then checked".formatted(minutes);
+    return "the run should take at most %d min, and its history is then checked".formatted(minutes);
   }
 
   String warning() {

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -128,12 +129,20 @@ public final class Caller {
 
   /**
    * Lets the library wait, but records a single try, whose refusal claims that the lock is held.
+   *
+   * @param isInDoubt asked at the refusal, which then claims nothing
    */
-  CompletableFuture<Optional<Held>> acquireAsTry(LockRequest sent) {
-    return acquire(LockRequest.exclusive(sent.lock(), sent.owner(), Duration.ZERO), sent);
+  CompletableFuture<Optional<Held>> acquireAsTry(LockRequest sent, BooleanSupplier isInDoubt) {
+    return acquire(
+        LockRequest.exclusive(sent.lock(), sent.owner(), Duration.ZERO), sent, isInDoubt);
   }
 
   private CompletableFuture<Optional<Held>> acquire(LockRequest wish, LockRequest sent) {
+    return acquire(wish, sent, () -> sent.timeout().isZero() && mayQueue());
+  }
+
+  private CompletableFuture<Optional<Held>> acquire(
+      LockRequest wish, LockRequest sent, BooleanSupplier isInDoubt) {
     boolean tokenless =
         lacksTokens(wish)
             || (sent.mode() == LockRequest.Mode.SEMAPHORE && wish.mode() != sent.mode());
@@ -157,7 +166,7 @@ public final class Caller {
                 return Optional.empty();
               }
               if (hold.isEmpty()) {
-                refused(open, wish, isReleasing || (sent.timeout().isZero() && mayQueue()));
+                refused(open, wish, isReleasing || isInDoubt.getAsBoolean());
                 return Optional.empty();
               }
               long token =

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -68,6 +69,7 @@ final class ManyHolds {
   /** Those that the thread got in this round, and in whose queue nobody has been. */
   private final Set<String> unqueued = new HashSet<>();
 
+  private BooleanSupplier roundHadFault = () -> true;
   private int rounds;
 
   ManyHolds(CallScenes scenes) {
@@ -92,6 +94,7 @@ final class ManyHolds {
   private CompletableFuture<Void> round() {
     int round = rounds++;
     unqueued.clear();
+    roundHadFault = context.recorder().watchForFaults();
     List<Own> holds = new ArrayList<>();
     CallControl.of(owner.driver()).shareNewThread();
     boolean isLong = context.has(Capability.LEASES) && round % LONG_ROUND_EVERY == 2;
@@ -196,12 +199,12 @@ final class ManyHolds {
   /**
    * A library that waits only says "not in time", which a slow service explains too. It does not
    * explain that the same client gets another lock at once, again and again, between its waits for
-   * this one. So the last of those waits counts as a refusal.
+   * this one. So the last of those waits counts as a refusal, unless the round had a fault.
    */
   private CompletableFuture<Optional<Held>> askBesideAControl(String lock, int asksLeft) {
     LockRequest request = LockRequest.exclusive(lock, rival.owner(), scenes.steps(1));
     if (asksLeft == 1) {
-      return rival.acquireAsTry(request);
+      return rival.acquireAsTry(request, roundHadFault);
     }
     return rival
         .acquire(request)
@@ -217,9 +220,15 @@ final class ManyHolds {
                                     : completedFuture(held)));
   }
 
+  /** A library may grant a lock long after the wait that it was given, so the time is measured. */
   private CompletableFuture<Boolean> getsControl() {
+    long dueNanos = context.environment().nowNanos() + scenes.steps(1).toNanos() / 2;
     return scenes
         .acquire(rival, context.prefix() + "many.control", scenes.steps(1).dividedBy(3))
-        .thenCompose(held -> ifPresent(held, rival::giveBack).thenApply(done -> held.isPresent()));
+        .thenCompose(
+            held -> {
+              boolean isQuick = held.isPresent() && context.environment().nowNanos() < dueNanos;
+              return ifPresent(held, rival::giveBack).thenApply(done -> isQuick);
+            });
   }
 }
