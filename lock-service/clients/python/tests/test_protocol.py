@@ -111,6 +111,17 @@ class ProtocolTest(ScriptedTest):
         self.grant(1)
         self.assertLess(acquiring.result(TIMEOUT).remaining(), TTL * 0.95 - DELAY)
 
+    def test_a_lease_counts_the_time_of_a_suspend_and_keeps_a_margin_for_drift(self) -> None:
+        lease = self.lease()
+        self.assertLessEqual(lease.remaining(), TTL * 0.95)
+        with mock.patch("time.time", return_value=time.time() + TTL * 0.96):
+            self.assertFalse(lease.is_valid())
+
+    def test_the_nonce_comes_from_the_secure_source(self) -> None:
+        with mock.patch("os.urandom", lambda count: b"\xab" * count):
+            self.lease()
+        self.assertGreaterEqual(self.seen("openSession")[0]["nonce"].count("ab"), 14)
+
     def test_a_session_that_is_at_risk_when_it_opens_is_not_used(self):
         self.peer.manual = {"openSession"}
         acquiring = self.start()

@@ -7,6 +7,7 @@ import os
 import ssl
 import sys
 import threading
+import time
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
@@ -18,7 +19,7 @@ import holdfast
 Message = dict[str, Any]
 FEATURES = ["shared", "semaphore", "election", "read", "events", "tls", "token"]
 FEATURES += ["scoped", "observe", "setToken", "resources", "stream", "maxHold", "acquireAll"]
-FEATURES += ["periods", "window", "overload"]
+FEATURES += ["periods", "window", "overload", "block", "overtaking", "nonce", "hostName"]
 
 clients: dict[str, holdfast.Client] = {}
 leases: dict[int, holdfast.Lease | holdfast.LeaseGroup] = {}
@@ -152,6 +153,8 @@ async def perform(request: Message) -> Message:
             if call := calls.get(request["call"]):
                 call.cancel()
         case "remaining":
+            if "blockMillis" in request:
+                time.sleep(request["blockMillis"] / 1000)  # noqa: ASYNC251
             return remaining(leases.get(request["lease"]))
         case "release":
             await release(request["lease"], request.get("outcome"))

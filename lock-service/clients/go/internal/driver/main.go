@@ -22,7 +22,7 @@ type request struct {
 	Op, Client, Lock, Owner, Mode, Value        string
 	Token, CAFile, Every, Outcome               string
 	Endpoints, Locks                            []string
-	HoldMillis                                  time.Duration
+	HoldMillis, BlockMillis                     time.Duration
 	TTLMillis, RequestTimeoutMillis, WaitMillis time.Duration
 	Limit, Permits                              int
 	Scoped                                      bool
@@ -103,7 +103,7 @@ func perform(ctx context.Context, r request) (answer, error) {
 	case "hello":
 		features := []string{"shared", "semaphore", "election", "read", "events", "tls", "token"}
 		features = append(features, "scoped", "observe", "setToken", "resources", "stream", "maxHold", "acquireAll")
-		features = append(features, "periods", "window", "overload")
+		features = append(features, "periods", "window", "overload", "block", "overtaking", "nonce", "hostName")
 		return answer{"name": "holdfast-go", "protocol": 3, "features": features}, nil
 	case "open":
 		return answer{}, open(r)
@@ -116,6 +116,7 @@ func perform(ctx context.Context, r request) (answer, error) {
 		}
 		return answer{}, nil
 	case "remaining":
+		time.Sleep(r.BlockMillis * time.Millisecond)
 		if lease, ok := leases.Load(r.Lease); ok {
 			return answer{"remainingMillis": lease.(holding).Remaining().Milliseconds()}, nil
 		}

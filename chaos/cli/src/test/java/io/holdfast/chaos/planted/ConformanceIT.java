@@ -1,6 +1,7 @@
 package io.holdfast.chaos.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.chaos.clients.DriverProcess;
 import io.holdfast.chaos.conformance.Conformance;
@@ -22,9 +23,12 @@ import org.junit.jupiter.api.Test;
 /** The conformance suite, with the Java client as it is and with bugs planted in it. */
 @Tag("slow")
 class ConformanceIT {
+  private static final String CLIENT =
+      "lock-service/client/src/main/java/io/holdfast/client/internal/";
+
   private static final Edit NEW_ID_ON_RETRY =
       new Edit(
-          "lock-service/client/src/main/java/io/holdfast/client/internal/AcquireRequest.java",
+          CLIENT + "AcquireRequest.java",
           List.of(
               "    HoldTerms terms = wish.terms();",
               "    long waitMillis = acquisition.waitMillisLeft();"),
@@ -32,6 +36,30 @@ class ConformanceIT {
               "    if (attempts > 1) { id = RequestId.of(sequence + 100L * attempts); }",
               "    HoldTerms terms = wish.terms();",
               "    long waitMillis = acquisition.waitMillisLeft();"));
+
+  private static final Edit FORGETS_AFTER_CANCEL_WAIT =
+      new Edit(
+          CLIENT + "AcquireRequest.java",
+          List.of("      case SENT -> {", "        if (!mayTakeEffect()) {"),
+          List.of(
+              "      case SENT -> {",
+              "        Request cancel = new Request.CancelWait(session.id(), RequestId.of(sequence));",
+              "        session.sequence().sendIdempotent(cancel, Completion.of(it -> {}, it -> {}));",
+              "        {"));
+
+  private static final Edit NONCE_OF_PROCESS_AND_CLOCK =
+      new Edit(
+          CLIENT + "SessionOpening.java",
+          List.of(
+              "    String nonce = Long.toHexString(random) + \"-\" + Long.toHexString(runtime.random().nextLong());"),
+          List.of(
+              "    String nonce = ProcessHandle.current().pid() + \"-client-\" + System.currentTimeMillis();"));
+
+  private static final Edit ANY_HOST_NAME =
+      new Edit(
+          CLIENT + "net/TlsSession.java",
+          List.of("    parameters.setEndpointIdentificationAlgorithm(\"HTTPS\");"),
+          List.of());
 
   private static Conformance suite;
 
@@ -57,16 +85,7 @@ class ConformanceIT {
   @Test
   void validityFromTheAnswerAndNewIdOnRetryAreCaught() throws IOException, InterruptedException {
     PlantedBug fromAnswer = Catalogue.find().named("L10");
-    PlantedBug newId =
-        new PlantedBug(
-            "X01",
-            "a new id on retry",
-            "exclusion",
-            "this test",
-            fromAnswer.attack(),
-            fromAnswer.campaign(),
-            "",
-            List.of(NEW_ID_ON_RETRY));
+    PlantedBug newId = bug("X01", NEW_ID_ON_RETRY);
 
     // Apart, because slow responses can make the client move to another peer and retry there.
     assertThat(failuresWith(fromAnswer, "exclusive", "validity-from-sending"))
@@ -77,6 +96,46 @@ class ConformanceIT {
         .singleElement()
         .asString()
         .contains("retry with the same request id");
+  }
+
+  @Test
+  void overtakenAcquireWeakNonceAndUncheckedHostNameAreCaught()
+      throws IOException, InterruptedException {
+    PlantedBug unsafe =
+        bug("X02", FORGETS_AFTER_CANCEL_WAIT, NONCE_OF_PROCESS_AND_CLOCK, ANY_HOST_NAME);
+
+    assertThat(failuresWith(unsafe, "host-name", "nonce", "cancel-overtakes"))
+        .satisfiesExactly(
+            failure -> assertThat(failure).contains("verify the host name"),
+            failure -> assertThat(failure).contains("are alike: draw each nonce at random"),
+            failure -> assertThat(failure).contains("got the lock and kept it"));
+  }
+
+  @Test
+  void validityThatIsTheFlagOfATimerInAnEventLoopIsCaught()
+      throws IOException, InterruptedException {
+    assumeTrue(
+        new ProcessBuilder(DriverProcess.shell("node --version")).start().waitFor() == 0,
+        "Node.js (apt install nodejs)");
+    List<String> driver = List.of("node", "src/test/resources/timer-flag.js");
+
+    assertThat(suite.check(driver, List.of("pause")).with(Verdict.FAILED))
+        .singleElement()
+        .asString()
+        .contains("right after a pause, the lease is valid");
+  }
+
+  private static PlantedBug bug(String name, Edit... edits) {
+    PlantedBug model = Catalogue.find().named("L10");
+    return new PlantedBug(
+        name,
+        "an unsafe client",
+        "exclusion",
+        "this test",
+        model.attack(),
+        model.campaign(),
+        "",
+        List.of(edits));
   }
 
   private static List<String> failuresWith(PlantedBug bug, String... scenarios)
@@ -125,12 +184,17 @@ class ConformanceIT {
   void optionalFeaturesAreReportedButDoNotCountAgainstDriverOfVersionThree()
       throws IOException, InterruptedException {
     Report report =
-        suite.check(greeting(",\"protocol\":3"), List.of("overload", "period", "window"));
+        suite.check(
+            greeting(",\"protocol\":3"),
+            List.of("host-name", "overload", "nonce", "cancel-overtakes", "period", "window"));
 
     assertThat(report.with(Verdict.SKIPPED))
         .extracting(Result::detail)
         .containsExactly(
+            "needs the features [hostName, tls]",
             "needs the features [overload]",
+            "needs the features [nonce]",
+            "needs the features [overtaking]",
             "needs the features [periods]",
             "needs the features [window]");
     assertThat(report.lacksFeature()).isFalse();

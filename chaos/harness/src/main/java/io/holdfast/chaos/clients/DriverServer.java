@@ -209,7 +209,10 @@ public final class DriverServer {
                 request,
                 elections(request).campaign(lock(request), request.path("value").asText()));
         case "cancel" -> cancel(id, request.path("call").asLong());
-        case "remaining" -> out.send(remaining(ok(id), request.path("lease").asLong()));
+        case "remaining" -> {
+          block(request.path("blockMillis").asLong());
+          out.send(remaining(ok(id), request.path("lease").asLong()));
+        }
         case "release" ->
             release(id, request.path("lease").asLong(), request.path("outcome").asText());
         case "leader" -> answer(id, elections(request).leader(lock(request)), DriverServer::leader);
@@ -414,6 +417,14 @@ public final class DriverServer {
 
   private static ObjectNode event(String kind, long lease) {
     return Lines.JSON.createObjectNode().put("event", kind).put("lease", lease);
+  }
+
+  private static void block(long millis) {
+    try {
+      TimeUnit.MILLISECONDS.sleep(millis);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private ObjectNode remaining(ObjectNode answer, long lease) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.clients.DriverProcess;
 import io.holdfast.chaos.driver.OutcomeException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -232,6 +233,11 @@ final class Client {
     /** Sends the query without waiting for its answer. */
     Call askRemaining() {
       return ask(request("remaining").put("lease", call.id()));
+    }
+
+    /** The driver blocks for this long, and then reads the validity without yielding. */
+    Call askRemainingAfter(Duration block) {
+      return ask(request("remaining").put("lease", call.id()).put("blockMillis", block.toMillis()));
     }
 
     long remainingMillis() throws InterruptedException {

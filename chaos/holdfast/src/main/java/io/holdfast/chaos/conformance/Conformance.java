@@ -33,6 +33,7 @@ public final class Conformance implements AutoCloseable {
               OverloadScenarios.ALL,
               LeaseScenarios.ALL,
               RetryScenarios.ALL,
+              List.of(NonceScenario.SCENARIO, OvertakingScenario.SCENARIO),
               FailoverScenarios.ALL,
               OwnershipScenarios.ALL,
               PeriodScenarios.ALL)

@@ -157,14 +157,51 @@ final class LeaseScenarios {
   private static void pause(Stage stage) throws IOException, InterruptedException {
     DriverProcess process = stage.isolate().process();
     Call held = stage.client(stage.shortTtl()).take();
-    process.pause();
-    stage.rival();
-    Call first = held.askRemaining();
-    process.resume();
+    Call first =
+        stage.subject().offers("block")
+            ? pauseWhileBlocked(stage, process, held)
+            : pauseWhileIdle(stage, process, held);
     require(
         first.answer().path("remainingMillis").asLong() == 0,
         "right after a pause, the lease is valid while another client has the lock");
     held.awaitLoss("after a pause", "expired", "session-ended");
+  }
+
+  /** Returns the first query of the validity after the pause. */
+  private static Call pauseWhileIdle(Stage stage, DriverProcess process, Call held)
+      throws IOException, InterruptedException {
+    process.pause();
+    stage.rival();
+    Call first = held.askRemaining();
+    process.resume();
+    return first;
+  }
+
+  /**
+   * An idle event loop runs its overdue timers before it reads a query, which hides a validity that
+   * is only a timer's flag. So this query begins before the pause, and ends after it.
+   */
+  private static Call pauseWhileBlocked(Stage stage, DriverProcess process, Call held)
+      throws IOException, InterruptedException {
+    Duration block = stage.shortTtl().dividedBy(2);
+    long askedNanos = System.nanoTime();
+    Call first = held.askRemainingAfter(block);
+    first.awaitBriefly(block.toMillis() / 3);
+    process.pause();
+    if (System.nanoTime() - askedNanos >= block.toNanos()) {
+      process.resume();
+      throw Violation.unlessSlow("the driver was not paused within blockMillis");
+    }
+    boolean blocks = first.isPending();
+    stage.rival();
+    long resumedNanos = System.nanoTime();
+    process.resume();
+    require(blocks, "remaining responded before blockMillis had passed");
+    first.answer();
+    if (System.nanoTime() - resumedNanos >= block.toNanos()) {
+      throw Violation.unlessSlow("the driver did not begin to block before it was paused");
+    }
+    return first;
   }
 
   private static void forcedRelease(Stage stage, boolean unheard)

@@ -34,7 +34,8 @@ final class LockScenarios {
           Scenario.of("late-grant", LockScenarios::lateGrant),
           Scenario.of("ordered-locks", LockScenarios::orderedLocks),
           Scenario.of("close", LockScenarios::close),
-          Scenario.of("credentials", LockScenarios::credentials, "tls", "token"));
+          Scenario.of("credentials", LockScenarios::credentials, "tls", "token"),
+          Scenario.of("host-name", LockScenarios::hostName, "hostName", "tls", "token"));
 
   private LockScenarios() {}
 
@@ -228,6 +229,30 @@ final class LockScenarios {
         .client(open -> stage.shortTimeout(secure(open, peers, peers.wrongCaFile(), peers.token())))
         .acquire(0)
         .fails("unavailable", true);
+  }
+
+  /** The certificate is trusted, and names only the peer's IP address. */
+  private static void hostName(Stage stage) throws IOException, InterruptedException {
+    Peers peers = stage.peers();
+    // Without these two, a peer that is down or a name that does not resolve would pass.
+    stage.client(open -> secure(open, peers, peers.caFile(), peers.token())).anchor();
+    stage.client(LockScenarios::byName).take().release().answer();
+    Call acquire =
+        stage
+            .client(
+                open ->
+                    stage.shortTimeout(byName(secure(open, peers, peers.caFile(), peers.token()))))
+            .acquire(0);
+    require(
+        acquire.failure().isPresent(),
+        "the client accepted a certificate for 127.0.0.1 from localhost: verify the host name");
+    acquire.fails("unavailable", true);
+  }
+
+  private static ObjectNode byName(ObjectNode open) {
+    String address = open.path("endpoints").path(0).asText();
+    open.putArray("endpoints").add("localhost" + address.substring(address.lastIndexOf(':')));
+    return open;
   }
 
   private static ObjectNode secure(ObjectNode open, Peers peers, Path caFile, String token) {

@@ -15,7 +15,8 @@ record Scenario(String name, int protocol, Set<String> needs, Set<String> uses, 
   /**
    * No version of the driver protocol includes these, so {@code --strict} does not ask for them.
    */
-  private static final Set<String> OPTIONAL = Set.of("periods", "window", "overload");
+  private static final Set<String> OPTIONAL =
+      Set.of("periods", "window", "overload", "overtaking", "nonce", "hostName");
 
   /** Returns if the client kept the rule, and throws {@link Violation} otherwise. */
   @FunctionalInterface

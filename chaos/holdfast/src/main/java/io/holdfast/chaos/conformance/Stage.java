@@ -30,8 +30,8 @@ final class Stage implements AutoCloseable {
   private final String lock;
   private final int slowdown;
   private final List<Client> clients = new ArrayList<>();
+  private final List<Subject> isolated = new ArrayList<>();
   private Subject subject;
-  private boolean ownsSubject;
 
   /** A condition whose test may block. */
   @FunctionalInterface
@@ -94,7 +94,7 @@ final class Stage implements AutoCloseable {
   /** Further clients live in a process that no other scenario shares. */
   Subject isolate() throws IOException, InterruptedException {
     subject = Subject.start(subject.command(), peers.driverLog());
-    ownsSubject = true;
+    isolated.add(subject);
     return subject;
   }
 
@@ -202,8 +202,6 @@ final class Stage implements AutoCloseable {
   @Override
   public void close() {
     clients.forEach(Client::discard);
-    if (ownsSubject) {
-      subject.process().close();
-    }
+    isolated.forEach(own -> own.process().close());
   }
 }

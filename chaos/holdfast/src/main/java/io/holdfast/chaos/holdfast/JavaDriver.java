@@ -64,7 +64,11 @@ public final class JavaDriver implements DriverServer.Library {
         "staleRead",
         "periods",
         "window",
-        "overload");
+        "overload",
+        "block",
+        "overtaking",
+        "nonce",
+        "hostName");
   }
 
   @Override
