@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.raft.driver.ReadCallback;
 import io.holdfast.raft.sim.PeerNetwork;
 import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader is heard, but its links are too slow for what they carry. All times are virtual. */
 class StalledLeaderScenarioTest {
@@ -15,6 +17,9 @@ class StalledLeaderScenarioTest {
 
   /** Ten seconds of a slow link. */
   private static final int BURST_BYTES = 160_000;
+
+  /** Five eighths of what {@link #stream} needs. */
+  private static final long NARROW_BITS_PER_SECOND = 1_000_000;
 
   private final RaftCluster cluster = new RaftCluster(3, 1);
   private final PeerNetwork network = cluster.network().network();
@@ -38,6 +43,97 @@ class StalledLeaderScenarioTest {
         "another leader",
         millisMax,
         () -> cluster.steadyLeader().filter(it -> it != former).isPresent());
+  }
+
+  /** Writes 4 kB every 20 ms, to whichever peer leads. */
+  private void stream(long millis) {
+    for (long passed = 0; passed < millis; passed += 20) {
+      cluster.steadyLeader().ifPresent(it -> cluster.propose(it, new byte[4_000]));
+      cluster.runMillis(20);
+    }
+  }
+
+  private long newestTerm() {
+    return cluster.peers().stream().mapToLong(it -> it.core().currentTerm()).max().orElseThrow();
+  }
+
+  /** The backlog is a second old after 2.7 s, and the followers wait one more. */
+  @Test
+  void aLeaderWhoseUplinkIsNarrowerThanItsWritesIsReplaced() {
+    stream(1_000);
+    limitUplink(leader, NARROW_BITS_PER_SECOND);
+    stream(4_400);
+    assertThat(cluster.awaitLeader()).isNotSameAs(leader);
+    stream(20_000);
+    assertThat(newestTerm()).isEqualTo(term + 1);
+  }
+
+  @Test
+  void followersDoNotBlameTheLeaderForTheBacklogOfTheirOwnDisks() {
+    cluster.others(leader).forEach(follower -> follower.health().syncMillis(1_500, 2_500));
+    stream(20_000);
+    assertThat(leader.core().lastEntry().index() - leader.core().commitIndex()).isGreaterThan(100);
+    assertThat(newestTerm()).isEqualTo(term);
+  }
+
+  /** A copy from within the stall has all that the heartbeats have confirmed since. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 5_000})
+  void aStalledLeaderExposesARolledBackDisk(long copiedAtMillis) {
+    RaftPeer victim = cluster.others(leader).get(0);
+    long store = victim.core().sender().store();
+    cluster.others(leader).get(1).crash();
+    limitUplink(leader, NARROW_BITS_PER_SECOND);
+    stream(copiedAtMillis);
+    Runnable rollBack = victim.copyDisk();
+    stream(8_000 - copiedAtMillis);
+    assertThat(leader.core().lastEntry().index() - leader.core().commitIndex()).isGreaterThan(100);
+
+    victim.crash();
+    rollBack.run();
+    victim.start();
+
+    cluster.runUntil("another store", 1_000, () -> victim.core().sender().store() != store);
+    assertThat(leader.core().currentTerm()).isEqualTo(term);
+  }
+
+  @Test
+  void anOverloadOfAllLinksCausesAtMostOneElectionIn30SecondsOnceTheLimitIsRaised() {
+    cluster.peers().forEach(peer -> limitUplink(peer, NARROW_BITS_PER_SECOND));
+    List<Long> elections = new ArrayList<>();
+    for (RaftPeer last = leader; cluster.nowMillis() < 330_000; stream(100)) {
+      RaftPeer current = cluster.steadyLeader().orElse(last);
+      if (current != last) {
+        elections.add(cluster.nowMillis());
+        last = current;
+      }
+    }
+    assertThat(elections).hasSizeGreaterThan(4);
+    for (int election = 3; election < elections.size(); election++) {
+      assertThat(elections.get(election) - elections.get(election - 1)).isGreaterThan(30_000);
+    }
+  }
+
+  /** Each write takes 5 s, which keeps the limit raised and never reaches it. */
+  @Test
+  void theRaisedLimitFallsAlthoughTheLeaderStaysSlow() {
+    cluster.peers().forEach(peer -> limitUplink(peer, BITS_PER_SECOND));
+    while (newestTerm() < term + 2) {
+      writeForFiveSeconds();
+    }
+    RaftPeer slow = cluster.awaitLeader();
+    cluster.others(slow).forEach(peer -> limitUplink(peer, 0));
+    long beginMillis = cluster.nowMillis();
+    while (cluster.awaitLeader() == slow && cluster.nowMillis() < beginMillis + 120_000) {
+      writeForFiveSeconds();
+    }
+    assertThat(cluster.nowMillis() - beginMillis).isBetween(30_000L, 38_000L);
+  }
+
+  private boolean writeForFiveSeconds() {
+    RaftCluster.Outcome write = cluster.propose(cluster.awaitLeader(), new byte[BURST_BYTES / 2]);
+    cluster.runUntil("the write ends", 20_000, write::isOver);
+    return write.applied().isPresent();
   }
 
   /** One message arrives in fragments, and of many each arrives whole and in time. */
@@ -84,19 +180,22 @@ class StalledLeaderScenarioTest {
   }
 
   @Test
-  void ifAllLinksAreSlowElectionsEndAndLaterASlowLeaderIsReplacedAgain() {
+  void ifAllLinksAreSlowElectionsBecomeRareAndLaterASlowLeaderIsReplacedAgain() {
     cluster.peers().forEach(peer -> limitUplink(peer, BITS_PER_SECOND));
     int applied = 0;
     while (cluster.nowMillis() < 120_000) {
-      RaftCluster.Outcome write = cluster.propose(cluster.awaitLeader(), new byte[BURST_BYTES / 2]);
-      cluster.runUntil("the write ends", 20_000, write::isOver);
-      applied += write.applied().isPresent() ? 1 : 0;
+      applied += writeForFiveSeconds() ? 1 : 0;
+      // Two elections raise the limit.
+      assertThat(newestTerm()).isLessThanOrEqualTo(term + 2 + cluster.nowMillis() / 30_000);
     }
     RaftPeer last = cluster.awaitLeader();
-    assertThat(last.core().currentTerm()).isLessThanOrEqualTo(term + 2);
     assertThat(applied).isGreaterThanOrEqualTo(20);
 
     cluster.others(last).forEach(peer -> limitUplink(peer, 0));
+    cluster.runUntil(
+        "the last write has reached both followers",
+        6_000,
+        () -> cluster.peers().stream().map(it -> it.core().commitIndex()).distinct().count() == 1);
     cluster.runMillis(31_000);
     cluster.propose(last, new byte[BURST_BYTES]);
     awaitSuccessorOf(last, 1_500);

@@ -11,6 +11,7 @@ import io.holdfast.raft.membership.MembershipChange;
 import io.holdfast.raft.membership.Quorum;
 import io.holdfast.raft.message.MatchResult;
 import io.holdfast.raft.message.MatchResult.Held;
+import io.holdfast.raft.message.MatchResult.IndexNotMatched;
 import io.holdfast.raft.message.MatchResult.Lost;
 import io.holdfast.raft.message.MatchResult.Matched;
 import io.holdfast.raft.message.Message;
@@ -199,6 +200,7 @@ final class LeaderRole {
    * know, and lets the most up-to-date voter campaign at once.
    */
   void stepDownAfterRemoval() {
+    trackers.values().forEach(tracker -> tracker.confirm(state.commitIndex()));
     replicator.heartbeat(trackers.values(), reads.round());
     successor().ifPresent(best -> state.outbox.send(best, new TimeoutNow(state.currentTerm())));
   }
@@ -343,6 +345,10 @@ final class LeaderRole {
 
   private void onAppendEntriesReply(PeerTracker tracker, AppendEntriesReply reply) {
     MatchResult result = reply.result();
+    if (result instanceof IndexNotMatched shorter && shorter.lastIndex() < tracker.matchIndex()) {
+      // Its disk may have been rolled back. It must learn that before it votes, even in a stall.
+      tracker.confirm(state.commitIndex());
+    }
     if (result instanceof Matched matched) {
       onMatched(tracker, reply.previous().index(), matched.matchIndex());
     } else if (result instanceof Held || result instanceof Lost) {

@@ -168,11 +168,19 @@ final class Replicator {
     return true;
   }
 
-  /** Sends a heartbeat to each of the peers; equal ones share one message. */
+  /**
+   * Sends a heartbeat to each of the peers; equal ones share one message. Behind a backlog, the
+   * leader repeats the last commit index, so that each follower's {@link StallWatch} notices. A
+   * lower index would do that too, but would not expose a rolled-back disk.
+   */
   void heartbeat(Collection<PeerTracker> trackers, long round) {
+    boolean confirms = !state.stall.exceedsUsualLimit();
     List<Outbound> shared = new ArrayList<>(2);
     for (PeerTracker tracker : trackers) {
-      long commit = Math.min(tracker.matchIndex(), state.commitIndex());
+      if (confirms) {
+        tracker.confirm(state.commitIndex());
+      }
+      long commit = tracker.confirmedCommit();
       Outbound found = null;
       for (Outbound candidate : shared) {
         if (((Heartbeat) candidate.message()).commit() == commit) {

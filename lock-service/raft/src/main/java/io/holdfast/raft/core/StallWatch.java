@@ -3,6 +3,8 @@ package io.holdfast.raft.core;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.Message.Heartbeat;
 import io.holdfast.raft.message.Message.InstallSnapshot;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,32 +21,48 @@ import java.util.random.RandomGenerator;
  * <p>A follower in a stalled term keeps its leader, but seeks and grants pre-votes. So the leader
  * is replaced only by a majority that it does not serve, or did not serve a moment ago.
  *
+ * <p>A leader whose uplink is narrower than its writes paces its entries, and confirms each one
+ * promptly, while the backlog grows in its own log. Only the leader sees that. So while its oldest
+ * uncommitted entry has been durable for the same time, it confirms nothing new. Slow disks of the
+ * followers cause such a backlog too, under any leader, and make elections fail. So a follower
+ * whose own disk takes an election timeout starts its wait again.
+ *
  * <p>If all links are slow, every successor stalls too, and each election discards the entries in
  * transit. So once as many terms in a row have stalled as there are voters, a stall must last
- * longer, and twice as long in each further term.
+ * longer, and longer again in each further term. Only an election shows whether the others are
+ * still slow, so a longer limit protects only the beginning of a term. Otherwise the last slow peer
+ * would sustain the limit that keeps it in office.
  */
 final class StallWatch {
-  /** The first longer time, in multiples of the usual. By default, most sessions outlive it. */
-  private static final int LONGER_STALL_TIMES = 6;
+  /**
+   * The longer limits, in multiples of the usual. By default, most sessions outlive the first, the
+   * others keep elections 30 s apart, and the last lets a full batch of entries through 64 kbit/s.
+   */
+  private static final int[] LONGER_TIMES = {6, 30, 60, 96};
 
-  /** By default, the last limit lets a full batch of entries through 64 kbit/s. */
-  private static final int DOUBLINGS_MAX = 4;
-
-  /** The time without a stall that ends a row, in multiples of the usual limit. */
+  /**
+   * The time without a stall that ends a row, in multiples of the usual limit. A longer limit lasts
+   * for this time and its own.
+   */
   private static final int ROW_END_TIMES = 30;
+
+  /** By default, they span the longest limit. Further entries are timed once there is space. */
+  private static final int WAITS_MAX = 2_048;
+
+  /** The log up to this index has awaited its confirmation since this time. */
+  private record Wait(long index, long sinceNanos) {}
 
   private final RaftState state;
   private final RandomGenerator random;
   private long term;
+  private long termNanos;
   private long messageNanos;
 
   private long confirmedIndex;
   private long snapshotIndex;
 
-  /** One entry at a time is timed, until it is confirmed. */
-  private long timedIndex;
-
-  private long timedNanos;
+  /** The oldest first, and a heartbeat or more apart. */
+  private final Deque<Wait> waits = new ArrayDeque<>();
 
   /** The row of terms in which the usual limit was reached, its last term, and when. */
   private int stalledTerms;
@@ -69,7 +87,7 @@ final class StallWatch {
     followTerm();
     messageNanos = state.now();
     if (message instanceof Heartbeat heartbeat) {
-      confirmedIndex = Math.max(confirmedIndex, heartbeat.commit());
+      confirm(heartbeat.commit());
     } else if (message instanceof InstallSnapshot chunk) {
       snapshotIndex = chunk.snapshot().last().index();
     }
@@ -78,9 +96,32 @@ final class StallWatch {
   private void followTerm() {
     if (term != state.currentTerm()) {
       term = state.currentTerm();
+      termNanos = state.now();
       confirmedIndex = 0;
       snapshotIndex = 0;
-      timedIndex = 0;
+      waits.clear();
+    }
+  }
+
+  private void confirm(long index) {
+    confirmedIndex = Math.max(confirmedIndex, index);
+    while (!waits.isEmpty() && waits.getFirst().index() <= confirmedIndex) {
+      waits.removeFirst();
+    }
+  }
+
+  private void await(long index) {
+    while (!waits.isEmpty() && waits.getLast().index() > index) {
+      waits.removeLast();
+    }
+    Wait last = waits.peekLast();
+    boolean isDue =
+        last == null
+            ? index > confirmedIndex
+            : index > last.index()
+                && state.now() - last.sinceNanos() >= state.timing.heartbeatNanos();
+    if (isDue && waits.size() < WAITS_MAX) {
+      waits.addLast(new Wait(index, state.now()));
     }
   }
 
@@ -88,15 +129,13 @@ final class StallWatch {
   void observe() {
     followTerm();
     if (leads()) {
-      confirmedIndex = state.commitIndex();
+      confirm(state.commitIndex());
+    } else if (state.persist().oldestAgeNanos(state.now())
+        >= state.timing.electionTimeoutMinNanos()) {
+      waits.clear();
     }
-    long awaited =
-        state.leader() == null ? 0 : Math.max(state.persist().durableIndex(), snapshotIndex);
-    if (!isTiming() || awaited < timedIndex) {
-      timedIndex = awaited;
-      timedNanos = state.now();
-    }
-    if (waitedNanos() >= state.timing.silenceNanos()) {
+    await(state.leader() == null ? 0 : Math.max(state.persist().durableIndex(), snapshotIndex));
+    if (exceedsUsualLimit()) {
       stalledTerms += stalledTerm == term ? 0 : 1;
       stalledTerm = term;
       stalledNanos = state.now();
@@ -110,10 +149,6 @@ final class StallWatch {
     }
   }
 
-  private boolean isTiming() {
-    return term == state.currentTerm() && timedIndex > confirmedIndex;
-  }
-
   private boolean leads() {
     return state.self.equals(state.leader());
   }
@@ -123,7 +158,16 @@ final class StallWatch {
       return 0;
     }
     long forMessage = leads() ? 0 : state.now() - messageNanos;
-    return Math.max(forMessage, isTiming() ? state.now() - timedNanos : 0);
+    Wait oldest = term == state.currentTerm() ? waits.peekFirst() : null;
+    return Math.max(forMessage, oldest == null ? 0 : state.now() - oldest.sinceNanos());
+  }
+
+  /**
+   * A leader then confirms nothing new. It does not wait for a longer limit, or its followers would
+   * see no stall meanwhile, and end their row.
+   */
+  boolean exceedsUsualLimit() {
+    return waitedNanos() >= state.timing.silenceNanos();
   }
 
   /** Whether the known leader may be replaced. */
@@ -142,9 +186,13 @@ final class StallWatch {
   }
 
   private long limitNanos() {
+    long usual = state.timing.silenceNanos();
     int furtherTerms = stalledTerms - state.configuration().voters().size();
-    int times = furtherTerms < 0 ? 1 : LONGER_STALL_TIMES << Math.min(furtherTerms, DOUBLINGS_MAX);
-    return times * state.timing.silenceNanos();
+    if (furtherTerms < 0) {
+      return usual;
+    }
+    long longer = LONGER_TIMES[Math.min(furtherTerms, LONGER_TIMES.length - 1)] * usual;
+    return state.now() - termNanos < ROW_END_TIMES * usual + longer ? longer : usual;
   }
 
   /**

@@ -64,6 +64,7 @@ public final class PeerTracker {
   private int featureLevel;
   private long ackedRound;
   private long toldCommit;
+  private long confirmedCommit;
   private long fetchTicket;
   private boolean emptyAppendDue;
   private long repeatNotBeforeNanos;
@@ -438,6 +439,16 @@ public final class PeerTracker {
 
   public void toldCommit(long index) {
     toldCommit = Math.max(toldCommit, index);
+  }
+
+  /** The commit index in the peer's heartbeats. It is never above what the peer acknowledged. */
+  public long confirmedCommit() {
+    return confirmedCommit;
+  }
+
+  /** Raises {@link #confirmedCommit} as far as the leader's commit index allows. */
+  public void confirm(long commitIndex) {
+    confirmedCommit = Math.min(matchIndex, commitIndex);
   }
 
   /** Entries for the peer are being read from storage under this ticket; 0 when none are. */
