@@ -342,7 +342,10 @@ public record Plan(
         between, 1 << 20, SeededRandom.oneOf(random, 0L, 5L, 50L), 1 << 10, 1 + random.nextInt(4));
   }
 
-  /** Appends of 200 bytes commit too slowly for the deadlines of an external workload. */
+  /**
+   * Appends of 200 bytes commit too slowly for the deadlines of an external workload. The limit for
+   * uncommitted bytes exceeds the largest command, which would otherwise wait for an idle leader.
+   */
   private static ReplicationLimits replication(RandomGenerator random, boolean ownClients) {
     if (SeededRandom.chance(random, 0.6)) {
       return ReplicationLimits.DEFAULT;
@@ -351,7 +354,7 @@ public record Plan(
         SeededRandom.oneOf(random, ownClients ? 200 : 1_000, 1_000, 10_000),
         SeededRandom.oneOf(random, 1, 2, 8),
         SeededRandom.oneOf(random, 1_000L, 20_000L),
-        SeededRandom.oneOf(random, 4_000L, 1L << 20),
+        SeededRandom.oneOf(random, 8_000L, 1L << 20),
         SeededRandom.oneOf(random, 100, ReplicationLimits.DEFAULT.pendingReadsMax()),
         SeededRandom.oneOf(random, 1_000L, 100_000L));
   }
