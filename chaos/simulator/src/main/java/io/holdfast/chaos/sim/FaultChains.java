@@ -20,7 +20,8 @@ import java.util.Random;
  * the {@link MajorityCheck}. A chain has up to three steps:
  *
  * <ol>
- *   <li>One peer fails, for 1 ms to 10 minutes, often under a stream of writes.
+ *   <li>One peer fails, for 1 ms to 10 minutes, often under a stream of writes, or its uplink is
+ *       narrower than a lasting load.
  *   <li>At the moment of its recovery, it or the leader fails again, usually briefly.
  *   <li>The largest minority of the others fails, so that the majority needs the first peer.
  * </ol>
@@ -91,12 +92,7 @@ final class FaultChains {
 
   private boolean chain() {
     ServicePeer first = random.nextBoolean() ? leader() : anyPeer();
-    if (random.nextInt(4) != 0) {
-      for (int write = random.nextInt(STREAM_WRITES_MAX); write > 0; write--) {
-        world.afterMillis(write * STREAM_EVERY_MILLIS, () -> holder.publish(leader(), 300));
-      }
-    }
-    if (!fail(List.of(first), outage(DELAYING), anyMillis())) {
+    if (!(random.nextInt(6) == 0 ? overloadUplink(first) : failUnderWrites(first))) {
       return false;
     }
     if (random.nextInt(4) != 0) {
@@ -116,6 +112,22 @@ final class FaultChains {
         && fail(others.subList(0, others.size() / 2), last, 2 * boundMillis);
   }
 
+  private boolean failUnderWrites(ServicePeer peer) {
+    if (random.nextInt(4) != 0) {
+      for (int write = random.nextInt(STREAM_WRITES_MAX); write > 0; write--) {
+        world.afterMillis(write * STREAM_EVERY_MILLIS, () -> holder.publish(leader(), 300));
+      }
+    }
+    return fail(List.of(peer), outage(DELAYING), anyMillis());
+  }
+
+  private boolean overloadUplink(ServicePeer peer) {
+    world.coverage().mark("majority: uplink narrower than a lasting load");
+    long millis = FaultLengths.lastingMillis(random);
+    faults.overloadUplink(peer, millis * MILLI, random);
+    return passWithout(List.of(peer), millis);
+  }
+
   /** Half of the time, one of those that are likely to matter. */
   private Outage outage(Outage[] preferred) {
     return SeededRandom.oneOf(random, random.nextBoolean() ? preferred : ANY);
@@ -131,8 +143,12 @@ final class FaultChains {
   }
 
   private boolean fail(List<ServicePeer> minority, Outage outage, long millis) {
-    check.failing(minority);
     minority.forEach(peer -> faults.inflict(outage, peer, millis * MILLI, random));
+    return passWithout(minority, millis);
+  }
+
+  private boolean passWithout(List<ServicePeer> minority, long millis) {
+    check.failing(minority);
     boolean clean = time.pass(millis);
     check.failing(List.of());
     return clean;

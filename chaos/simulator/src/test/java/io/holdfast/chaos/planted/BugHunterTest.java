@@ -73,7 +73,8 @@ class BugHunterTest {
     "W03, slow-link",
     "W04, slow-link",
     "W05, majority",
-    "W06, majority"
+    "W06, majority",
+    "W07, majority"
   })
   @Tag("nightly")
   void aBugThatOnlyKeepsWorkFromBeingDoneIsFound(String name, String check) {

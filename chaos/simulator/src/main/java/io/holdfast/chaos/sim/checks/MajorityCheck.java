@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * A healthy majority serves within a few election timeouts, whatever the others do and whatever
  * came before. A lease holder sends keep-alives and writes to the healthy peers in turn. Within the
- * bound after it was sent, a later keep-alive must succeed, and the healthy peers must apply a new
- * entry.
+ * bound after one was sent, it or a later one must succeed. That entries are applied proves
+ * nothing: behind a growing backlog they are, while every answer is late.
  */
 public final class MajorityCheck {
   public static final String NAME = "majority";
@@ -25,8 +25,7 @@ public final class MajorityCheck {
   private final long boundNanos;
   private List<ServicePeer> healthy = List.of();
   private long renewedNanos;
-  private long appliedNanos;
-  private long appliedIndex;
+  private long writtenNanos;
   private int probes;
 
   public MajorityCheck(SimWorld world, Cluster cluster, Timing timing, Publisher holder) {
@@ -52,26 +51,19 @@ public final class MajorityCheck {
   public void failing(List<ServicePeer> minority) {
     healthy = cluster.peers().stream().filter(it -> !minority.contains(it)).toList();
     renewedNanos = world.now();
-    appliedNanos = world.now();
+    writtenNanos = world.now();
   }
 
   private void probe() {
     long now = world.now();
-    List<ServicePeer> running = healthy.stream().filter(ServicePeer::isUp).toList();
-    for (ServicePeer peer : running) {
-      if (peer.core().appliedIndex() > appliedIndex) {
-        appliedIndex = peer.core().appliedIndex();
-        appliedNanos = now;
-      }
-    }
     if (now - renewedNanos > boundNanos) {
       violate("renew no session");
-    } else if (now - appliedNanos > boundNanos) {
-      violate("apply no entry");
+    } else if (now - writtenNanos > boundNanos) {
+      violate("answer no recent write");
     }
     ServicePeer at = healthy.get(probes++ % healthy.size());
     holder.renew(at, () -> renewedNanos = Math.max(renewedNanos, now));
-    holder.publish(at, 1);
+    holder.publish(at, 1, () -> writtenNanos = Math.max(writtenNanos, now));
     world.after(everyNanos, this::probe);
   }
 

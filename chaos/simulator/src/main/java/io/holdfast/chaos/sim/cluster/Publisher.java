@@ -30,11 +30,20 @@ public final class Publisher {
 
   /** Sends one write, and ignores its outcome. */
   public void publish(ServicePeer at, int bytes) {
+    publish(at, bytes, () -> {});
+  }
+
+  /** Sends one write, and runs {@code published} if it succeeds. */
+  public void publish(ServicePeer at, int bytes, Runnable published) {
     Reply.Granted held = Objects.requireNonNull(grant);
     client.send(
         at,
         new Request.Publish(held.session(), null, 0, name, name, held.token(), "v".repeat(bytes)),
-        reply -> {});
+        reply -> {
+          if (reply instanceof Reply.Published) {
+            published.run();
+          }
+        });
   }
 
   /** Sends one keep-alive, and runs {@code renewed} if it succeeds. */

@@ -13,6 +13,7 @@ import java.util.Random;
 public final class PeerFaults {
   private static final long BURST_MILLIS_MAX = 30_000;
   private static final int BURST_WRITES_MAX = 400;
+  private static final int STREAM_WRITE_BYTES = 4_000;
 
   private final SimWorld world;
   private final Cluster cluster;
@@ -60,6 +61,26 @@ public final class PeerFaults {
       case SLOW_OUTBOUND -> () -> slow(victim, false, true, choices);
       case SLOW_BOTH_WAYS -> () -> slow(victim, true, true, choices);
     };
+  }
+
+  /**
+   * Narrows a peer's uplink to between 256 kbit/s and 4 Mbit/s. For the whole time, writes arrive
+   * at 1.2 to 2.5 times that rate, so a backlog grows gradually, and no message takes long.
+   */
+  public void overloadUplink(ServicePeer victim, long lastsNanos, Random choices) {
+    long bits = 1_000 * SeededRandom.between(choices, 256, 512) << choices.nextInt(4);
+    long bytesPerSecond = bits / 8 * SeededRandom.between(choices, 12, 25) / 10;
+    long everyNanos = 1_000_000_000L * STREAM_WRITE_BYTES / bytesPerSecond;
+    world.note(
+        "nemesis",
+        () ->
+            "%s sends %d bit/s, under %d B/s of writes"
+                .formatted(victim.id(), bits, bytesPerSecond));
+    limit(victim, 0, bits);
+    for (long at = 0; at < lastsNanos; at += everyNanos) {
+      world.after(at, () -> publisher.publish(cluster.leader().orElse(victim), STREAM_WRITE_BYTES));
+    }
+    world.after(lastsNanos, () -> limit(victim, 0, 0));
   }
 
   private List<ServicePeer> others(ServicePeer victim) {
