@@ -1,11 +1,8 @@
 package io.holdfast.cli;
 
-import static io.holdfast.fixtures.Waits.TIMEOUT;
 import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.cli.cluster.ClusterPlan;
-import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.LockInfo;
@@ -32,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class LockDurationsTest {
   @TempDir private static Path data;
-  private static LocalCluster cluster;
+  private static OnePeer peer;
   private static HoldfastClient rival;
 
   private final String lock = UUID.randomUUID().toString();
@@ -41,24 +38,19 @@ class LockDurationsTest {
 
   @BeforeAll
   static void startAPeer() throws Exception {
-    cluster =
-        new LocalCluster(
-            ClusterPlan.onFreePorts("test", data, 1), List.of("-XX:TieredStopAtLevel=1"));
-    cluster.startAll();
-    cluster.awaitReady(TIMEOUT);
-    rival = HoldfastClient.connect(cluster.plan().clientAddresses().get(0));
+    peer = OnePeer.start(data);
+    rival = peer.rival();
   }
 
   @AfterAll
   static void stopIt() {
-    rival.close();
-    cluster.close();
+    peer.close();
   }
 
   /** The script gets the test's folder as {@code $0}. */
   private List<String> line(String options, String script) {
     List<String> line = new ArrayList<>(List.of("lock", lock, "--timeout=60s"));
-    line.add("--endpoints=" + cluster.plan().clientAddresses().get(0));
+    line.add("--endpoints=" + peer.endpoint());
     line.addAll(List.of(options.split(" ")));
     line.addAll(List.of("--", "sh", "-c", script, folder.toString()));
     return line;

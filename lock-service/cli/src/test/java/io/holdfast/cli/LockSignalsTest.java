@@ -4,8 +4,6 @@ import static io.holdfast.cli.ClusterTest.signal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.cli.cluster.ClusterPlan;
-import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.fixtures.Waits;
 import java.io.BufferedReader;
@@ -41,7 +39,7 @@ class LockSignalsTest {
           + " until [ -e \"$0\" ]; do sleep 0.05; done 2>/dev/null; echo finished";
 
   @TempDir private static Path data;
-  private static LocalCluster cluster;
+  private static OnePeer peer;
   private static HoldfastClient rival;
 
   @TempDir private Path folder;
@@ -49,19 +47,13 @@ class LockSignalsTest {
 
   @BeforeAll
   static void startAPeerWithALowTtlCeiling() throws Exception {
-    cluster =
-        new LocalCluster(
-            ClusterPlan.onFreePorts("test", data, 1).with(List.of("session.ttl-max-millis = 6000")),
-            List.of("-XX:TieredStopAtLevel=1"));
-    cluster.startAll();
-    cluster.awaitReady(TIMEOUT);
-    rival = HoldfastClient.connect(cluster.plan().clientAddresses().get(0));
+    peer = OnePeer.start(data, "session.ttl-max-millis = 6000");
+    rival = peer.rival();
   }
 
   @AfterAll
   static void stopIt() {
-    rival.close();
-    cluster.close();
+    peer.close();
   }
 
   @AfterEach
@@ -152,7 +144,7 @@ class LockSignalsTest {
   }
 
   private static String endpoints() {
-    return "--endpoints=" + cluster.plan().clientAddresses().get(0);
+    return "--endpoints=" + peer.endpoint();
   }
 
   private List<String> command(List<String> before, String lock) {

@@ -1,11 +1,8 @@
 package io.holdfast.cli;
 
-import static io.holdfast.fixtures.Waits.TIMEOUT;
 import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.cli.cluster.ClusterPlan;
-import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +52,7 @@ class StopSignalsTest {
   private static final Duration QUIET = Duration.ofSeconds(1);
 
   @TempDir private static Path data;
-  private static LocalCluster cluster;
+  private static OnePeer peer;
   private static HoldfastClient rival;
 
   private final String lock = UUID.randomUUID().toString();
@@ -78,18 +75,13 @@ class StopSignalsTest {
 
   @BeforeAll
   static void startAPeer() throws Exception {
-    cluster =
-        new LocalCluster(
-            ClusterPlan.onFreePorts("test", data, 1), List.of("-XX:TieredStopAtLevel=1"));
-    cluster.startAll();
-    cluster.awaitReady(TIMEOUT);
-    rival = HoldfastClient.connect(cluster.plan().clientAddresses().get(0));
+    peer = OnePeer.start(data);
+    rival = peer.rival();
   }
 
   @AfterAll
   static void stopIt() {
-    rival.close();
-    cluster.close();
+    peer.close();
   }
 
   @AfterEach
@@ -268,7 +260,7 @@ class StopSignalsTest {
     Path reporter = Files.writeString(folder.resolve("reporter"), "#!/bin/sh\n" + REPORTER);
     assertThat(reporter.toFile().setExecutable(true)).isTrue();
     List<String> line = new ArrayList<>(List.of(command.split(" ")));
-    line.addAll(List.of(lock, "--ttl=1m", "-e", cluster.plan().clientAddresses().get(0)));
+    line.addAll(List.of(lock, "--ttl=1m", "-e", peer.endpoint()));
     line.addAll(List.of("--", "sh", "-c", script, reporter.toString()));
     wrapper = new CommandProcess(folder, Map.of(), line);
     for (String process : processes) {
