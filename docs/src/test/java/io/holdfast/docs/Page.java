@@ -34,7 +34,8 @@ record Page(Path file, String text) {
             "docs/generated",
             "docs/integrations",
             "docs/spec",
-            "docs/tutorials")) {
+            "docs/tutorials",
+            "lock-service/bench")) {
       try (Stream<Path> files = Files.list(ROOT.resolve(folder))) {
         files
             .filter(file -> file.toString().endsWith(".md"))

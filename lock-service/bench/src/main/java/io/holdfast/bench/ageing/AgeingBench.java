@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Compares an aged cluster with a new one. {@code docs/performance.md} has the method. */
+/** Compares an aged cluster with a new one. This module's README has the method. */
 @Command(
     name = "AgeingBench",
     showDefaultValues = true,

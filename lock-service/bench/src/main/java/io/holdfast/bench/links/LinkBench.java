@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Started by {@code lock-service/bench/links}. {@code docs/performance.md} has the method. */
+/** Started by {@code lock-service/bench/links}. This module's README has the method. */
 @Command(
     name = "links",
     showDefaultValues = true,
