@@ -32,6 +32,11 @@ import org.jspecify.annotations.Nullable;
  *       partition know an earlier hold, so only a new one shows that both grant.
  * </ul>
  *
+ * <p>If the holder's claim lapses and comes back, the rivals go on for two ordinary TTLs after the
+ * fault, since the claim may rest on a lease that nobody renews. The holder of a lock that is tied
+ * to a connection goes on for 10 s after the fault and the rival's grant, to tell a late notice of
+ * its loss from none.
+ *
  * <p>Its state belongs to the workloads' loop.
  */
 final class ContendedHold {

@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  *       lock.
  * </ol>
  *
+ * <p>A peer has answered when it responds without an error or a timeout. The requests go on for up
+ * to 30 s after the fault. One that times out is repeated at once, so that it waits at a paused
+ * peer.
+ *
  * <p>The script only records. The checker judges its locks like any others.
  *
  * <p>Its public methods are for any thread. Its state belongs to the workloads' loop.

@@ -34,7 +34,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when a run plays scenes, and counts them. */
+/**
+ * Decides when a run plays scenes, and counts them.
+ *
+ * <p>Each scene without other traffic waits for a successor for up to 10 s, or long enough to
+ * outlast the service's failure detection. If the old leader answers in none, up to three of each
+ * kind are played.
+ *
+ * <p>A resumed leader usually hears of its successor before it answers a client, which hides a
+ * stale read. So in a run that also has partitions, the first and every second of these pauses ends
+ * while the leader is cut off. It receives nothing from the other peers from the start of the pause
+ * until up to 1 s after it.
+ */
 final class SceneDirector {
   /** A driver's call may never return. */
   private static final long FINISH_MILLIS_MAX = 10_000;

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * rival must get the lock, while the caller's client stays open, because closing it would hide a
  * leak.
  *
+ * <p>While an acquire waits for a held lock, one or two others queue behind it, and must not be
+ * granted the lock early. With leases, the clients ask for a TTL of at most 3 s.
+ *
  * <p>No client tries without waiting, so a lock that stays taken for one lease contradicts nothing.
  */
 final class AbortedCall {

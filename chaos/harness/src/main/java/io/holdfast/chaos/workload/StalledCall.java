@@ -25,6 +25,10 @@ import java.util.stream.Stream;
  * holds the lock. Then the call goes on, and a third client asks for the lock, which the rival must
  * keep. Each round stalls one round trip later, until the call has no more.
  *
+ * <p>If no rival gets the lock, the stall ends one TTL after the service should have freed it.
+ * Without leases it ends after at most 1 s, and the clients release after half of the run's TTL, in
+ * case the lock expires all the same.
+ *
  * <p>The clients neither read nor try without waiting, so a delayed request that leaves the lock
  * taken for a while contradicts nothing.
  */
