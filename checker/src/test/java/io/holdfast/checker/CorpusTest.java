@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Small histories made by hand; model, verdict or violation, and subject stand in the name. */
+/** Small model-written histories; model, verdict or violation, and subject stand in the name. */
 class CorpusTest {
   @TestFactory
   Stream<DynamicTest> handMadeHistoriesAreJudgedAsTheirNamesSay()
