@@ -29,7 +29,7 @@ class MultiLockIT {
 
   @TempDir private Path folder;
 
-  /** The rows with a pause are those of the table of conflicts in docs/upgrading.md. */
+  /** The rows with a pause are those of "Settings for older programs" in docs/upgrading.md. */
   @ParameterizedTest
   @CsvSource({
     "55f86a66, , the multi-lock, worker worker-in-session worker-tries",
