@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestFactory;
 /** Small model-written histories; model, verdict or violation, and subject stand in the name. */
 class CorpusTest {
   @TestFactory
-  Stream<DynamicTest> handMadeHistoriesAreJudgedAsTheirNamesSay()
+  Stream<DynamicTest> modelWrittenHistoriesAreJudgedAsTheirNamesSay()
       throws IOException, URISyntaxException {
     Path folder =
         Path.of(
