@@ -78,7 +78,7 @@ public final class StatefulSet {
     this.name = name;
   }
 
-  /** The next request gets a new connection, which may lead to another API server. */
+  /** Leaves a server that responds, but is busy: a new connection may lead to another one. */
   synchronized void reconnect() {
     http = null;
   }
@@ -86,7 +86,13 @@ public final class StatefulSet {
   private synchronized HttpClient http() {
     Optional<SSLContext> trust = tls.map(Supplier::get);
     if (http == null || (trust.isPresent() && !trust.get().equals(http.sslContext()))) {
-      HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(TIMEOUT);
+      // With HTTP/1.1, any I/O error or timeout closes the connection. With HTTP/2 a timeout
+      // cancels
+      // only its stream, and Linux keeps a silent connection for 13 minutes or more. A new client
+      // for
+      // each error would do too, but keeps its threads until it is collected.
+      HttpClient.Builder client =
+          HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
       trust.ifPresent(client::sslContext);
       http = client.build();
     }
@@ -201,8 +207,8 @@ public final class StatefulSet {
       return http().send(request.build(), BodyHandlers.ofString());
     } catch (SSLHandshakeException e) {
       throw new IOException(
-          "the TLS handshake with %s failed: %s. If the API server's certificate lacks that name, pass --api with the address in KUBERNETES_SERVICE_HOST"
-              .formatted(server, e.getMessage()),
+          "the TLS handshake with %s failed: %s. The API server's certificate must name %s, and be signed by a CA in the service account's ca.crt"
+              .formatted(server, e.getMessage(), server.getHost()),
           e);
     }
   }
