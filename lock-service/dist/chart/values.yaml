@@ -88,6 +88,8 @@ monitoring:
   # Default: holdfast-NAMESPACE.RELEASE
   job: ""
   rules: false
+  # With 'rules', and 'serviceMonitor' or 'job': alert if all peers are gone. Turn it off if you scale to zero.
+  absentAlert: true
   # A config map that Grafana's sidecar finds by its label.
   dashboard: false
   # Where the pages of docs/ are served; the links of the alerts begin with it.

@@ -55,6 +55,17 @@ groups:
           description: The cluster stays available while a majority of the peers is up.
           runbook_url: docs/monitoring.md#holdfastpeerdown
 
+      # Kubernetes drops the target of a pod without an address, which then has no 'up'. The window spans an election.
+      - alert: HoldfastPeerMissing
+        expr: max by (job, voter) (max_over_time(holdfast_peer_voter_silent[1m])) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The leader of {{ $labels.job }} does not hear from {{ $labels.voter }}
+          description: The peer is down, not scheduled or cut off. The cluster tolerates one failure fewer.
+          runbook_url: docs/monitoring.md#holdfastpeermissing
+
       - alert: HoldfastPeerNotReady
         expr: holdfast_peer_ready == 0
         for: 2m
@@ -75,12 +86,12 @@ groups:
           runbook_url: docs/monitoring.md#holdfastleaderchanges
 
       - alert: HoldfastDiskFull
-        expr: holdfast_storage_disk_free_bytes / holdfast_storage_disk_size_bytes < 0.1 or holdfast_storage_disk_free_bytes < 256e6
+        expr: holdfast_storage_disk_free_bytes < 0.1 * holdfast_storage_disk_size_bytes or holdfast_storage_disk_free_bytes < 256e6
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: The disk of {{ $labels.peer }} of {{ $labels.job }} has {{ $value | humanize }} left
+          summary: The disk of {{ $labels.peer }} of {{ $labels.job }} has {{ $value | humanize }}B left
           description: Below 64 MB a peer rejects new locks; with a full disk it stops participating.
           runbook_url: docs/monitoring.md#holdfastdiskfull
 

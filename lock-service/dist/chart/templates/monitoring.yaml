@@ -1,4 +1,5 @@
 {{- $name := include "holdfast.name" . }}
+{{- $job := .Values.monitoring.job | default (printf "holdfast-%s.%s" .Release.Namespace .Release.Name) }}
 {{- if .Values.monitoring.serviceMonitor }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -23,7 +24,7 @@ spec:
       relabelings:
         - action: replace
           targetLabel: job
-          replacement: {{ .Values.monitoring.job | default (printf "holdfast-%s.%s" .Release.Namespace .Release.Name) | quote }}
+          replacement: {{ $job | quote }}
       {{- if .Values.tls.secretName }}
       scheme: https
       tlsConfig:
@@ -57,6 +58,20 @@ spec:
   {{- $runbooks = printf "%s/monitoring.html" (trimSuffix "/" .) }}
   {{- end }}
   {{- .Files.Get "files/alerts.yaml" | replace "runbook_url: docs/monitoring.md" (printf "runbook_url: %s" $runbooks) | nindent 2 }}
+  {{- /* The rule would fire for ever if the job had another name. An upgrade with --reuse-values lacks the value. */}}
+  {{- if and (or .Values.monitoring.serviceMonitor .Values.monitoring.job) (ne (toString .Values.monitoring.absentAlert) "false") }}
+    - name: holdfast-release
+      rules:
+        - alert: HoldfastClusterAbsent
+          expr: {{ printf "absent(up{job=%q})" $job | quote }}
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: {{ printf "Prometheus finds no peer of %s" $job | quote }}
+            description: No pod has an address, or none is scraped. No other alert of this cluster can fire.
+            runbook_url: {{ printf "%s#holdfastclusterabsent" $runbooks | quote }}
+  {{- end }}
 {{- end }}
 {{- if .Values.monitoring.dashboard }}
 ---

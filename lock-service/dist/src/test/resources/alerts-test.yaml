@@ -82,6 +82,44 @@ tests:
           - {labels: '{alertname="HoldfastRequestsRefused"}', value: 1}
           - {labels: '{alertname="HoldfastSessionsExpire"}', value: 1}
 
+  - name: a rollout that takes three minutes for each peer, and a peer without a target that stays away across an election
+    interval: 15s
+    input_series:
+      - {series: 'holdfast_peer_voter_silent{job="holdfast-a", peer="peer-1", voter="peer-3"}', values: 1x12 stale}
+      - {series: 'holdfast_peer_voter_silent{job="holdfast-a", peer="peer-1", voter="peer-2"}', values: _x12 1x12 stale}
+      - {series: 'holdfast_peer_voter_silent{job="holdfast-a", peer="peer-2", voter="peer-1"}', values: _x24 1x12 stale}
+      - {series: 'holdfast_peer_voter_silent{job="holdfast-b", peer="peer-1", voter="peer-3"}', values: 1x12 stale}
+      - {series: 'holdfast_peer_voter_silent{job="holdfast-b", peer="peer-2", voter="peer-3"}', values: _x15 1x15 stale}
+    promql_expr_test:
+      - expr: max_over_time(ALERTS{job="holdfast-a", alertstate="firing"}[15m])
+        eval_time: 15m
+        exp_samples: []
+    alert_rule_test:
+      - alertname: HoldfastPeerMissing
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: holdfast-b, voter: peer-3, severity: warning}
+            exp_annotations:
+              summary: The leader of holdfast-b does not hear from peer-3
+              description: The peer is down, not scheduled or cut off. The cluster tolerates one failure fewer.
+              runbook_url: docs/monitoring.md#holdfastpeermissing
+      - {alertname: HoldfastPeerMissing, eval_time: 10m, exp_alerts: []}
+
+  - name: a disk that is 95% full is reported with its free space
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_storage_disk_free_bytes{job="holdfast-a", peer="peer-1"}', values: 500000000x6}
+      - {series: 'holdfast_storage_disk_size_bytes{job="holdfast-a", peer="peer-1"}', values: 10000000000x6}
+    alert_rule_test:
+      - alertname: HoldfastDiskFull
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: holdfast-a, peer: peer-1, severity: warning}
+            exp_annotations:
+              summary: The disk of peer-1 of holdfast-a has 500MB left
+              description: Below 64 MB a peer rejects new locks; with a full disk it stops participating.
+              runbook_url: docs/monitoring.md#holdfastdiskfull
+
   - name: an upgrade that ends after 50 minutes, one that stays unfinished, and a peer that replays its log
     interval: 1m
     input_series:

@@ -405,6 +405,29 @@ class ChartTest {
   }
 
   @Test
+  void theRulesNoticeThatAllPeersAreGoneIfTheirJobIsKnown() throws IOException {
+    assertThat(absenceRules("serviceMonitor", "true"))
+        .containsExactly("absent(up{job=\"holdfast-shop.locks\"})");
+    assertThat(absenceRules("job", "holdfast-own", "absentAlert", "null"))
+        .containsExactly("absent(up{job=\"holdfast-own\"})");
+    assertThat(absenceRules("serviceMonitor", "true", "absentAlert", "false")).isEmpty();
+    assertThat(absenceRules()).isEmpty();
+  }
+
+  private static List<String> absenceRules(String... keysAndValues) throws IOException {
+    TemplateCommand template = template(CHART, "shop", "locks").set("monitoring.rules", "true");
+    for (int at = 0; at < keysAndValues.length; at += 2) {
+      template.set("monitoring." + keysAndValues[at], keysAndValues[at + 1]);
+    }
+    PrometheusRule rules = (PrometheusRule) objects(template).get("PrometheusRule locks-holdfast");
+    return rules.getSpec().getGroups().stream()
+        .flatMap(group -> group.getRules().stream())
+        .filter(rule -> rule.getAlert().equals("HoldfastClusterAbsent"))
+        .map(rule -> rule.getExpr().getStrVal())
+        .toList();
+  }
+
+  @Test
   void alertsLeadToTheManualsSiteIfItIsServed() throws IOException {
     TemplateCommand template =
         template(CHART, "shop", "locks")

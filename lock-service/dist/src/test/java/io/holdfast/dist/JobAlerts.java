@@ -82,8 +82,9 @@ final class JobAlerts {
     leaderOtherThan(leader);
     alerts.fires("PeerDown"); // So the rules have been evaluated without the old leader's metrics.
     alerts.fires("JobMissed", "lock='skipped'");
+    alerts.fires("PeerMissing", "voter='peer-" + leader + "'");
     cluster.start(leader).awaitReady(Waits.TIMEOUT);
-    alerts.clears("PeerDown");
+    alerts.clears("PeerDown", "PeerMissing");
     alerts.fires("JobMissed", "lock='skipped'");
     MonitoringTest.call(cluster.plan(), "/v1/jobs/skipped/repair", HttpApi.object());
     alerts.clears("JobMissed");

@@ -25,6 +25,9 @@ final class PeerContext {
   /** A shorter wait behind a multi-lock needs no explanation. */
   private static final long STALL_MILLIS = 2_000;
 
+  /** Longer than the longest heartbeat interval that can be configured. */
+  private static final long SILENT_VOTER_NANOS = 15_000_000_000L;
+
   private final PeerId self;
   private final PeerServiceSettings settings;
   private final LockStateMachine machine;
@@ -180,6 +183,12 @@ final class PeerContext {
           PeerGauge.CONTENDED_HOLD_MILLIS,
           oldest.isPresent() ? millisSince(oldest.getAsLong()) : 0);
       metrics.setStall(ready ? longStall() : null);
+      metrics.setSilentVoters(
+          status.peers().stream()
+              .filter(peer -> peer.silentNanos() >= SILENT_VOTER_NANOS)
+              .map(NodeStatus.PeerStatus::peer)
+              .filter(status.configuration()::isVoter)
+              .toList());
     }
     if (jobSweep != null && jobSweep.advance(machine, wallMillis(), sizeOf(Batch.JOBS_SWEPT))) {
       metrics.setJobTrouble(jobSweep.found());

@@ -2,6 +2,7 @@ package io.holdfast.service;
 
 import io.holdfast.api.Reply;
 import io.holdfast.locks.MultiLockStall;
+import io.holdfast.raft.PeerId;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ public final class PeerMetrics {
   private final Map<PeerGauge, AtomicLong> gauges = new EnumMap<>(PeerGauge.class);
   private final Map<PeerTimer, TimeHistogram> timers = new EnumMap<>(PeerTimer.class);
   private volatile List<JobTrouble> jobTrouble = new JobSweep().found();
+  private volatile List<PeerId> silentVoters = List.of();
   private volatile @Nullable MultiLockStall stall;
   private volatile LimitUse fullestLimit = LimitUse.NONE;
   private volatile LimitUse fullestShare = LimitUse.NONE;
@@ -57,6 +59,11 @@ public final class PeerMetrics {
     return jobTrouble;
   }
 
+  /** At the leader, the voters that it has not heard from lately; empty at other peers. */
+  public List<PeerId> silentVoters() {
+    return silentVoters;
+  }
+
   /** At the leader, the oldest stall behind a multi-lock, once it has lasted some seconds. */
   public Optional<MultiLockStall> stall() {
     return Optional.ofNullable(stall);
@@ -92,6 +99,10 @@ public final class PeerMetrics {
             new LimitRefusals(
                 limit, before == null ? 1 : before.count() + 1, client, refusal.message()));
     limitRefusals = List.copyOf(refusalsByLimit.values());
+  }
+
+  void setSilentVoters(List<PeerId> found) {
+    silentVoters = found;
   }
 
   void setStall(@Nullable MultiLockStall found) {

@@ -133,6 +133,21 @@ class OperatorQuestionsTest {
     }
   }
 
+  @Test
+  void theLeaderNamesAVoterWhileItIsSilent() {
+    ServicePeer leader = cluster.settledLeader();
+    ServicePeer missing = cluster.follower();
+    cluster.world.isolate(missing.id(), cluster.ids());
+    cluster.world.runMillis(10_000);
+    assertThat(leader.service().metrics().silentVoters()).isEmpty();
+    cluster.world.runMillis(10_000);
+    assertThat(leader.service().metrics().silentVoters()).containsExactly(missing.id());
+    assertThat(missing.service().metrics().silentVoters()).isEmpty();
+    cluster.world.heal();
+    cluster.world.runMillis(10_000);
+    assertThat(leader.service().metrics().silentVoters()).isEmpty();
+  }
+
   private long contendedMillisAfter(long millis) {
     cluster.world.runMillis(millis);
     return cluster.leader().service().metrics().gauge(PeerGauge.CONTENDED_HOLD_MILLIS);

@@ -132,6 +132,9 @@ public final class ServerMetrics implements AutoCloseable {
     registry
         .getPrometheusRegistry()
         .register(() -> JobTroubleGauge.of(peer, metrics.jobTrouble(), scraperMayRead));
+    registry
+        .getPrometheusRegistry()
+        .register(() -> SilentVoterGauge.of(peer, metrics.silentVoters()));
   }
 
   /** Adds what the client port counts. */

@@ -33,6 +33,7 @@ final class MeterCatalog {
       families.add(gauge("peer", gauge.metricName(), gauge.description()));
     }
     families.add(new Family(JobTroubleGauge.NAME, "gauge", "state, lock", JobTroubleGauge.MEANING));
+    families.add(new Family(SilentVoterGauge.NAME, "gauge", "voter", SilentVoterGauge.MEANING));
     families.add(gauge("peer", "ready", ServerMetrics.READY));
     for (PeerTimer timer : PeerTimer.values()) {
       families.add(histogram("peer", timer.metricName(), timer.description()));

@@ -43,8 +43,20 @@ class ServerMetricsTest {
               .collect(Collectors.toMap(MeterCatalog.Family::name, MeterCatalog.Family::type));
       Set<String> ofTheProcess = Set.of("jvm", "process", "system");
       served.keySet().removeIf(name -> ofTheProcess.contains(name.substring(0, name.indexOf('_'))));
+      documented.remove(SilentVoterGauge.NAME); // No voter is silent here.
       assertThat(served).isEqualTo(documented);
     }
+  }
+
+  @Test
+  void aSilentVoterHasASeriesThatNamesIt() {
+    assertThat(SilentVoterGauge.of("peer-1", List.of(OTHER)).getDataPoints())
+        .singleElement()
+        .satisfies(
+            series -> {
+              assertThat(series.getLabels().get("voter")).isEqualTo("peer-2");
+              assertThat(series.getValue()).isEqualTo(1);
+            });
   }
 
   @Test
