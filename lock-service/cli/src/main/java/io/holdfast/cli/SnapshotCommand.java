@@ -25,6 +25,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -271,6 +272,11 @@ final class SnapshotCommand {
           outcome.sessionsEnded(),
           Files.getOwner(config.get(ConfigKeys.DATA_DIR)).getName(),
           Durations.exact(outcome.leaseMillisMax()));
+      if (file == null) {
+        out.printf(
+            "The tokens are derived from this machine's clock, which reads %s. If that is wrong, do not%nstart this peer: correct the clock, and restore into an empty directory again.%n",
+            Instant.now().truncatedTo(ChronoUnit.SECONDS));
+      }
       if (outcome.locksKept() > 0) {
         out.printf(
             "%d lock(s) that were released with keepFor stay locked for that time,"

@@ -21,6 +21,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,10 @@ class SinglePeerTest {
   @Test
   void withoutABackupTokensAreStillHigherAndASecondRestoreChangesNothing() throws Exception {
     long first = tokenFrom("data");
+    Instant before = Instant.now().minusSeconds(1);
     assertThat(restore("data/restored", "--no-backup")).as("%s", said).isZero();
+    String date = said.toString().replaceFirst("(?s).*which reads (\\S+Z).*", "$1");
+    assertThat(Instant.parse(date)).isBetween(before, Instant.now());
     long second = tokenFrom("data/restored", "cluster.join=true");
     assertThat(second).isGreaterThan(first + (1L << 40));
 
