@@ -83,6 +83,33 @@ class ClusterFilesTest {
   }
 
   @Test
+  void aRenewalReachesOnlyThePeerAtThatHostAndEveryLaterCertificateKeepsTheAliases()
+      throws Exception {
+    make("--alias", "proxy.example", "orders", "lock.example", "lock.example.org");
+    make("--certificate", "--alias", "[fd00::9]", "orders", "lock.example");
+    assertThat(
+            started("--add", "--alias", "proxy.example:443", "orders", "lock-3.example").waitFor())
+        .isEqualTo(2);
+    make("--add", "orders", "lock-3.example");
+
+    assertThat(folder.resolve("orders/peer-1/server.key"))
+        .hasSameBinaryContentAs(folder.resolve("orders/hosts/lock.example/server.key"));
+    assertThat(namesOf(1)).contains("lock.example", "proxy.example", "fd00:0:0:0:0:0:0:9");
+    assertThat(namesOf(2))
+        .containsExactly("lock.example.org", "localhost", "127.0.0.1", "proxy.example");
+    assertThat(namesOf(3)).contains("lock-3.example", "proxy.example", "fd00:0:0:0:0:0:0:9");
+  }
+
+  private List<String> namesOf(int peer) throws Exception {
+    try (InputStream pem =
+        Files.newInputStream(folder.resolve("orders/peer-" + peer + "/server.pem"))) {
+      X509Certificate shown =
+          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem);
+      return shown.getSubjectAlternativeNames().stream().map(it -> it.get(1).toString()).toList();
+    }
+  }
+
+  @Test
   void aPeerMayHaveAnIpv6Address() throws Exception {
     make("orders", "fd00::1", "[fd00::2]", "[::1]:7801:7071");
 

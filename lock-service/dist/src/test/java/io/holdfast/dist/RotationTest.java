@@ -39,18 +39,18 @@ class RotationTest {
 
   @TempDir private Path folder;
 
+  private final List<String> hosts = new ArrayList<>();
   private final Map<Integer, HoldfastServer> peers = new TreeMap<>();
 
   @BeforeEach
   void startCluster() throws Exception {
     Process lookup = new ProcessBuilder("sh", "-c", "command -v openssl").start();
     assumeTrue(lookup.waitFor() == 0, "OpenSSL (apt install openssl)");
-    List<String> hosts = new ArrayList<>();
-    ClusterPlan ports = ClusterPlan.onFreePorts("ports", folder, 2);
-    for (int id = 1; id <= 2; id++) {
+    ClusterPlan ports = ClusterPlan.onFreePorts("ports", folder, 3);
+    for (int id = 1; id <= 3; id++) {
       hosts.add("127.0.0.1:" + ports.peer(id).peerPort() + ":" + ports.peer(id).clientPort());
     }
-    run("holdfast-cluster orders " + String.join(" ", hosts));
+    run("holdfast-cluster orders " + String.join(" ", hosts.subList(0, 2)));
     for (int id = 1; id <= 2; id++) {
       install(id);
       start(id);
@@ -71,11 +71,14 @@ class RotationTest {
             .matcher(page.substring(page.indexOf("## Rotating secrets")))
             .results()
             .map(it -> it.group(1).replaceAll("(?: lock-\\d\\.example)+", " 127.0.0.1"))
+            .map(it -> it.replace("/opt/holdfast/runtime", System.getProperty("java.home")))
             .toList();
-    assertThat(blocks).hasSize(4);
-    String renew = blocks.get(0) + "for peer in orders/peer-*; do cp orders/hosts/*/* $peer; done";
+    assertThat(blocks).hasSize(6);
+    String renew = blocks.get(0);
     X509Certificate first = shownBy(1);
     String formerCa = Files.readString(folder.resolve("orders/client/ca.pem"));
+
+    String formerToken = token();
 
     step(renew);
     assertThat(shownBy(1)).isNotEqualTo(first);
@@ -85,7 +88,20 @@ class RotationTest {
 
     assertThat(shownBy(1).getIssuerX500Principal()).isNotEqualTo(first.getIssuerX500Principal());
     assertThat(folder.resolve("orders/client/ca.pem")).content().doesNotContain(formerCa);
-    run("holdfast-cluster --add orders 127.0.0.1");
+
+    step(blocks.get(4));
+    assertThat(
+            status(1, Files.readString(folder.resolve("orders/client/application.next")).strip()))
+        .isEqualTo(200);
+    step(blocks.get(5));
+    run("holdfast-cluster --add orders " + hosts.get(2));
+    install(3);
+    start(3);
+
+    for (int id : peers.keySet()) {
+      assertThat(status(id, token())).as("peer %s", id).isEqualTo(200);
+      assertThat(status(id, formerToken)).as("peer %s", id).isEqualTo(401);
+    }
   }
 
   @Test
@@ -184,13 +200,26 @@ class RotationTest {
     }
   }
 
+  private int status(int id, String token) throws Exception {
+    HttpsURLConnection connection = scrape(id);
+    try {
+      connection.setRequestProperty("Authorization", "Bearer " + token);
+      return connection.getResponseCode();
+    } finally {
+      connection.disconnect();
+    }
+  }
+
+  private String token() throws Exception {
+    return Files.readString(folder.resolve("orders/client/application.token")).strip();
+  }
+
   private HttpsURLConnection scrape(int id) throws Exception {
     URI page = URI.create("https://127.0.0.1:" + peers.get(id).clientPort() + "/metrics");
     HttpsURLConnection connection = (HttpsURLConnection) page.toURL().openConnection();
     connection.setSSLSocketFactory(
         TlsFiles.context(folder.resolve("orders/client/ca.pem"), null).getSocketFactory());
-    String token = Files.readString(folder.resolve("orders/client/application.token")).strip();
-    connection.setRequestProperty("Authorization", "Bearer " + token);
+    connection.setRequestProperty("Authorization", "Bearer " + token());
     return connection;
   }
 
@@ -200,7 +229,7 @@ class RotationTest {
             .directory(folder.toFile())
             .redirectErrorStream(true);
     Path java = Path.of(System.getProperty("java.home"));
-    String tools = Path.of("bin").toAbsolutePath() + ":" + java.resolve("bin") + ":";
+    String tools = Path.of("bin").toAbsolutePath() + ":";
     shell.environment().merge("PATH", tools, (old, added) -> added + old);
     shell.environment().put("JAVA_HOME", java.toString());
     Process process = shell.start();
