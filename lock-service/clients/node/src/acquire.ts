@@ -1,0 +1,85 @@
+import { addAbortListener } from "node:events";
+import { Acquisition, type Answer, type Take } from "./acquisition.js";
+import { timedOut } from "./call.js";
+import {
+  ClientClosedError,
+  messageOf,
+  OutcomeUnknownError,
+  SessionEnded,
+  UnavailableError,
+} from "./errors.js";
+import { Latch, waitFor, within } from "./latch.js";
+import type { Sessions } from "./sessions.js";
+import type { Terms } from "./terms.js";
+import { backoff } from "./time.js";
+
+/** One listener serves all calls with a signal, because Node warns of a leak from the eleventh. */
+const aborts = new WeakMap<AbortSignal, Latch>();
+
+function latchOf(signal: AbortSignal): Latch {
+  const known = aborts.get(signal);
+  if (known) return known;
+  const latch = new Latch();
+  aborts.set(signal, latch);
+  addAbortListener(signal, () => {
+    latch.set();
+  });
+  return latch;
+}
+
+/** Acquires in as many sessions as it takes, until the wait ends, the caller aborts or the client closes. */
+export async function acquire<L>(
+  sessions: Sessions,
+  terms: Terms,
+  take: Take<L>,
+): Promise<Answer<L>> {
+  const { host, timeoutMillis } = sessions.context;
+  const { signal, waitMillis } = terms;
+  const requireWanted = (): void => {
+    signal?.throwIfAborted();
+    if (sessions.closed.isSet()) throw new ClientClosedError();
+  };
+  requireWanted();
+  // The service gets time to respond after a wait, and to elect a leader during a try.
+  const limitMillis = Math.max(waitMillis + timeoutMillis / 10, timeoutMillis / 3);
+  const ends = signal ? [sessions.closed, latchOf(signal)] : [sessions.closed];
+  try {
+    return await host.during(() =>
+      within(limitMillis, ends, (stop) => retry(sessions, terms, take, stop)),
+    );
+  } catch (error) {
+    requireWanted();
+    throw error;
+  }
+}
+
+async function retry<L>(
+  sessions: Sessions,
+  terms: Terms,
+  take: Take<L>,
+  stop: Latch,
+): Promise<Answer<L>> {
+  const { host, peers } = sessions.context;
+  // Whether an earlier request of this call may have had the lock.
+  let uncertain = false;
+  for (let failures = 0; ;) {
+    try {
+      const answer = await new Acquisition(await sessions.live(stop), terms).run(stop, take);
+      if (answer) return answer;
+      uncertain = true;
+    } catch (error) {
+      const isUnavailable = error instanceof UnavailableError;
+      uncertain ||= !isUnavailable;
+      if (error instanceof SessionEnded) continue;
+      const standsBy = terms.job?.standsBy === true && !peers.addresses.areDistrusted;
+      const mayPass = isUnavailable
+        ? standsBy || peers.areOverloaded
+        : standsBy && error instanceof OutcomeUnknownError;
+      const pause = Math.min(backoff(200, failures, 5000), terms.waitEnd - performance.now());
+      if (!mayPass || pause <= 0 || stop.isSet())
+        throw isUnavailable && uncertain ? timedOut(peers, true) : error;
+      if (failures++ === 0) host.warn(`'${terms.lock}' waits for the service: ${messageOf(error)}`);
+      await waitFor(pause, stop);
+    }
+  }
+}

@@ -1,0 +1,169 @@
+import { Call } from "./call.js";
+import {
+  LeaseLostError,
+  type LossReason,
+  messageOf,
+  OutcomeUnknownError,
+  SessionEnded,
+} from "./errors.js";
+import { Latch, waitFor } from "./latch.js";
+import { errorOf, type Grant, type Message } from "./protocol.js";
+import type { Session } from "./session.js";
+
+export type Outcome = "succeeded" | "failed" | "given-back";
+
+/** The session's side of a lease. */
+export interface Hold extends Grant {
+  onAtRisk(): void;
+  onLost(reason: LossReason): void;
+}
+
+/** Is set when the hold is gone. Without `failure`, this release has ended it. */
+export type Release = Latch & { failure?: Error; wasRevoked?: boolean };
+
+const keyOf = ({ lock, token }: Grant): string => `${token} ${lock}`;
+
+/**
+ * Makes a session's leases and the service's holds converge. It releases a hold only if the service
+ * has named it in the response to one of the client's requests, or has reported it as lost.
+ */
+export class Holds {
+  readonly #session: Session;
+  readonly #leased = new Map<string, Hold>();
+  readonly #releases = new Map<string, Release>();
+
+  constructor(session: Session) {
+    this.#session = session;
+  }
+
+  add(hold: Hold): void {
+    this.#leased.set(keyOf(hold), hold);
+    this.#session.host.retain();
+  }
+
+  leased(): Hold[] {
+    return [...this.#leased.values()];
+  }
+
+  knows(grant: Grant): boolean {
+    return this.#leased.has(keyOf(grant)) || this.#releases.has(keyOf(grant));
+  }
+
+  #remove(grant: Grant): Hold | undefined {
+    const hold = this.#leased.get(keyOf(grant));
+    if (this.#leased.delete(keyOf(grant))) this.#session.host.release();
+    return hold;
+  }
+
+  warnAll(): void {
+    for (const hold of this.#leased.values()) hold.onAtRisk();
+  }
+
+  loseAll(reason: LossReason): void {
+    for (const hold of this.leased()) this.#remove(hold)?.onLost(reason);
+  }
+
+  /** Ends the lease of a hold that is gone. Keep-alives list the loss until the hold is released. */
+  revoke(grant: Grant): void {
+    const hold = this.#remove(grant);
+    this.release(grant).wasRevoked = true;
+    if (hold) {
+      this.#session.host.warn(`the lease of '${grant.lock}' was revoked`);
+      hold.onLost("revoked");
+      return;
+    }
+    for (const acquire of this.#session.pending.values()) {
+      if (acquire.lock === grant.lock) acquire.revoked.push(grant.token);
+    }
+  }
+
+  /** `believed` are the leases from before the request that has listed the holds. */
+  compare(believed: readonly Hold[], listed: readonly Grant[]): void {
+    const keys = new Set(listed.map(keyOf));
+    for (const hold of believed) {
+      if (!keys.has(keyOf(hold)) && this.#leased.has(keyOf(hold))) this.revoke(hold);
+    }
+  }
+
+  /**
+   * For a session with too many holds for `attach` and too many losses for `keepAlive`. A lease that
+   * cannot be checked is lost, but its hold protects the work until the application releases it.
+   */
+  async checkEach(believed: readonly Hold[]): Promise<void> {
+    const check = async (hold: Hold): Promise<void> => {
+      const call = new Call(this.#session, () => ({
+        op: "check",
+        lock: hold.lock,
+        token: hold.token,
+      }));
+      const response = await this.#session.send(call).catch(() => undefined);
+      if (!this.#leased.has(keyOf(hold)) || response?.current) return;
+      if (response?.ok) this.revoke(hold);
+      else hold.onLost("revoked");
+    };
+    await Promise.all(believed.map(check));
+  }
+
+  /** Starts the release of a hold, unless it is in flight. It ends only with the hold or the session. */
+  release(grant: Grant, outcome?: Outcome): Release {
+    const { host, unsettled } = this.#session;
+    const key = keyOf(grant);
+    this.#remove(grant);
+    const known = this.#releases.get(key);
+    if (known) return known;
+    const release: Release = new Latch();
+    this.#releases.set(key, release);
+    if (outcome) unsettled.add(release);
+    host.retain();
+    host.background(async () => {
+      try {
+        await this.#repeatRelease(grant, outcome);
+      } catch (error) {
+        release.failure = release.wasRevoked
+          ? new LeaseLostError(grant.lock, "revoked")
+          : (error as Error);
+      }
+      this.#releases.delete(key);
+      unsettled.delete(release);
+      host.release();
+      release.set();
+    });
+    return release;
+  }
+
+  /** Each round has a new request id, because the old one may replay a refusal. The token makes that safe. */
+  async #repeatRelease({ lock, token }: Grant, outcome: Outcome | undefined): Promise<void> {
+    const session = this.#session;
+    for (let uncertain = false, round = 0; ; round++) {
+      const id = (await session.ids.open(session.ended)) ?? 0;
+      const call = new Call(session, () =>
+        session.numbered(id, { op: "release", lock, token, outcome }),
+      );
+      let response: Message | undefined;
+      let problem: unknown;
+      try {
+        response = await session.send(call);
+      } catch (error) {
+        problem = error;
+      }
+      session.ids.close(id);
+      if (response?.ok) return;
+      uncertain ||= call.uncertain;
+      if (problem instanceof SessionEnded || response?.error === "not-holder") {
+        // Only the service can say that the hold had ended before this release, and so before the work.
+        const reason = session.loss ?? "revoked";
+        if (!uncertain && (reason === "revoked" || reason === "session-ended"))
+          throw new LeaseLostError(lock, reason);
+        throw new OutcomeUnknownError(
+          `the hold of '${lock}' has ended, but its release was not confirmed`,
+        );
+      }
+      if (round === 0) {
+        session.host.warn(
+          `retrying the release of '${lock}': ${messageOf(response ? errorOf(response) : problem)}`,
+        );
+      }
+      await waitFor(session.retryMillis, session.ended);
+    }
+  }
+}

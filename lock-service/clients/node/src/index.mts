@@ -1,0 +1,2 @@
+// A second build would have second classes, so that `instanceof` could fail.
+export * from "./index.js";

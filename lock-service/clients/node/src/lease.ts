@@ -1,0 +1,35 @@
+/// <reference lib="esnext.disposable" preserve="true" />
+
+/** One hold of a lock. It keeps the process alive until it is released or lost. */
+export interface Lease extends AsyncDisposable {
+  readonly lock: string;
+  /** The fencing token. Send it with each write, to a resource that rejects a lower one. */
+  readonly token: number;
+  /**
+   * Is aborted with a `LeaseLostError` when the lease is lost, but not by a release. After blocking
+   * work, a reference that was taken earlier is stale until `isValid()` or a timer has run.
+   */
+  readonly signal: AbortSignal;
+  /** Whether the lock is certainly held. It reads the clocks, and uses no network. */
+  isValid(): boolean;
+  /** How long the lock is certainly held; 0 once it is lost or released. */
+  remainingMillis(): number;
+  /** Calls `listener` whenever keep-alives have failed for two thirds of the TTL. */
+  onAtRisk(listener: () => unknown): void;
+  /**
+   * Resolves when the service has confirmed the release. Rejects with `LeaseLostError` if the lease
+   * was lost, and with `OutcomeUnknownError` after the client's timeout, while the release goes on.
+   * A further call has the same result.
+   */
+  release(): Promise<void>;
+}
+
+/** The lease of a job's period. Releasing it from the job records a failure. */
+export interface JobLease extends Lease {
+  /** When the period begins. */
+  readonly period: Date;
+  /** Counts from 1. An earlier attempt may have had effects. */
+  readonly attempt: number;
+  /** Releases a period of which no work was done. The attempt does not count. */
+  giveBack(): Promise<void>;
+}

@@ -1,0 +1,237 @@
+import { Call, type Route } from "./call.js";
+import type { Connection } from "./connection.js";
+import { type LossReason, SessionEnded } from "./errors.js";
+import { Holds } from "./holds.js";
+import type { Host } from "./host.js";
+import { Latch, waitFor, within } from "./latch.js";
+import type { Peers } from "./peers.js";
+import { errorOf, type Message, type Request } from "./protocol.js";
+import { RequestIds } from "./request-ids.js";
+import { Moment } from "./time.js";
+
+/** What all sessions of a client share. */
+export interface Context extends Route {
+  readonly host: Host;
+}
+
+/** An acquire that has not ended. */
+export interface Pending {
+  readonly lock: string;
+  /** Tokens whose loss was reported before their grant. */
+  readonly revoked: number[];
+  onEvent(event: Message): void;
+  /** Its grant may have been missed. */
+  askAgain(): void;
+}
+
+/**
+ * A session's life counts from the sending of the last acknowledged keep-alive. The service counts
+ * from a later moment, so the client knows of a loss first, even without a network.
+ */
+export class Session implements Context {
+  readonly peers: Peers;
+  readonly timeoutMillis: number;
+  readonly host: Host;
+  readonly id: number;
+  readonly ended = new Latch();
+  readonly ids = new RequestIds();
+  readonly holds = new Holds(this);
+  readonly pending = new Map<number, Pending>();
+  /** Closing the session records a run as lost, so it waits for these acquires and releases of periods. */
+  readonly unsettled = new Set<Latch>();
+  loss: LossReason | undefined;
+  isAtRisk = false;
+  /** How many losses the keep-alives could not list. */
+  lostOmitted = 0;
+  readonly #cluster: string | undefined;
+  readonly #ttlMillis: number;
+  #renewed: Moment;
+  #watchDueAt = performance.now();
+  #attached: Connection | undefined;
+  #mustAttach = true;
+  #mustCheck = false;
+
+  constructor(context: Context, id: number, ttlMillis: number, opening: Call) {
+    ({ peers: this.peers, timeoutMillis: this.timeoutMillis, host: this.host } = context);
+    this.id = id;
+    this.#ttlMillis = ttlMillis;
+    this.#cluster = opening.connection?.welcome?.cluster;
+    this.#renewed = opening.firstSent; // A retry finds the session of the first attempt.
+    this.host.background(() => this.#watchClocks());
+    this.host.background(() => this.peers.needed(() => this.#keepAlive(opening.connection)));
+  }
+
+  get retryMillis(): number {
+    return Math.min(this.#ttlMillis / 24, 1000);
+  }
+
+  /** How long the session certainly lives. It reads the clocks, and acts on the time that has passed. */
+  remainingMillis(): number {
+    if (this.loss) return 0;
+    const age = this.#renewed.ageMillis();
+    const left = this.#ttlMillis * 0.95 - age;
+    if (left <= 0) {
+      this.end("expired");
+      return 0;
+    }
+    const wasAtRisk = this.isAtRisk;
+    this.isAtRisk = age >= (this.#ttlMillis * 2) / 3;
+    if (this.isAtRisk && !wasAtRisk) {
+      this.#warn(`is at risk: no keep-alive was acknowledged for ${Math.round(age)} ms`);
+      this.holds.warnAll();
+    }
+    return left;
+  }
+
+  end(reason: LossReason): void {
+    if (this.loss) return;
+    this.loss = reason;
+    if (reason !== "closed") this.#warn(`is lost (${reason})`);
+    this.ended.set();
+    this.holds.loseAll(reason);
+  }
+
+  /** The end of a session without leases harms nobody, and is usual after a serverless freeze. */
+  #warn(what: string): void {
+    if (this.host.isIdle) return;
+    const late = Math.round(performance.now() - this.#watchDueAt);
+    const blocked = `; the event loop was blocked or the process paused for at least ${late} ms`;
+    this.host.warn(
+      `session ${this.id} ${what}${late > this.#ttlMillis / 10 ? blocked : this.peers.troubles()}`,
+    );
+  }
+
+  /** Timers stop in a suspend, so it looks at least every second. */
+  async #watchClocks(): Promise<void> {
+    for (let left; (left = this.remainingMillis()) > 0;) {
+      const next = this.isAtRisk ? left : (this.#ttlMillis * 2) / 3 - this.#renewed.ageMillis();
+      const pause = Math.min(next, this.#ttlMillis / 6, 1000);
+      this.#watchDueAt = performance.now() + pause;
+      await waitFor(pause, this.ended);
+    }
+  }
+
+  async #keepAlive(first: Connection | undefined): Promise<void> {
+    let connection = first;
+    for (let isRenewed = true; ;) {
+      const pause = isRenewed ? this.#ttlMillis / 3 - this.#renewed.ageMillis() : this.retryMillis;
+      await waitFor(pause, this.ended, ...(connection ? [connection.closed] : []));
+      connection = await this.peers.connection(this.ended).catch(() => undefined);
+      if (connection) this.#enter(connection);
+      if (this.remainingMillis() === 0) return;
+      isRenewed = connection !== undefined && (await this.#renew(connection));
+    }
+  }
+
+  /** A response counts even if it arrives after the next keep-alive was sent. */
+  async #renew(connection: Connection): Promise<boolean> {
+    const sent = new Moment();
+    const exchange = connection.sendNow({ op: "keepAlive", session: this.id });
+    exchange.on(() => {
+      const { response } = exchange;
+      if (!this.#accepts(response)) return;
+      if (sent.monotonic > this.#renewed.monotonic) this.#renewed = sent;
+      for (const grant of response.lost ?? []) this.holds.revoke(grant);
+      if ((response.lostOmitted ?? 0) > this.lostOmitted) {
+        this.lostOmitted = response.lostOmitted ?? 0;
+        this.compareHolds();
+        this.#enter(connection);
+      }
+    });
+    await waitFor(this.#ttlMillis / 8, exchange, this.ended);
+    return this.#renewed === sent && !this.#mustAttach;
+  }
+
+  #accepts(response: Message | undefined): response is Message {
+    if (response?.error === "session-expired") this.end("session-ended");
+    return this.remainingMillis() > 0 && response?.ok === true;
+  }
+
+  /** Makes the next request or keep-alive look for losses that no keep-alive lists. */
+  compareHolds(): void {
+    this.#mustAttach = this.#mustCheck = true;
+  }
+
+  enter(connection: Connection): void {
+    this.#enter(connection);
+    if (this.loss) throw new SessionEnded();
+  }
+
+  #enter(connection: Connection): void {
+    // In another cluster, this session's id may be a stranger's.
+    if (connection.welcome?.cluster !== this.#cluster) this.end("session-ended");
+    const isAttached = connection === this.#attached && !this.#mustAttach;
+    if (this.remainingMillis() > 0 && !isAttached) this.#attach(connection);
+  }
+
+  /** Directs the session's events to the connection, and compares the leases with the service's holds. */
+  #attach(connection: Connection): void {
+    const believed = this.holds.leased();
+    const [mustCheck, isRepeated] = [this.#mustCheck, connection === this.#attached];
+    this.#attached = connection;
+    this.#mustAttach = this.#mustCheck = false;
+    const exchange = connection.sendNow({ op: "attach", session: this.id });
+    exchange.on(() => {
+      const { response } = exchange;
+      if (!this.#accepts(response)) {
+        this.#mustAttach ||= mustCheck || connection === this.#attached;
+        this.#mustCheck ||= mustCheck;
+        return;
+      }
+      const listed = response.holds;
+      if (listed) this.holds.compare(believed, listed);
+      else if (mustCheck) this.host.background(() => this.holds.checkEach(believed));
+      if (isRepeated || (listed?.some((grant) => !this.holds.knows(grant)) ?? true)) {
+        for (const acquire of this.pending.values()) acquire.askAgain();
+      }
+    });
+  }
+
+  onEvent(connection: Connection, event: Message): void {
+    if (event.session !== this.id || connection.welcome?.cluster !== this.#cluster) return;
+    if (event.event === "sessionEnded" || event.reason === "session-ended") {
+      this.end("session-ended");
+    } else if (event.event === "revoked") {
+      this.holds.revoke({ lock: event.lock ?? "", token: event.token ?? 0 });
+    } else if (event.event === "holdsReset") {
+      this.#mustAttach = true;
+      this.#enter(connection);
+    } else if (event.event === "granted" || event.event === "waitEnded") {
+      // If the caller has gone, the withdrawal of its acquire finds the grant.
+      this.pending.get(event.requestId ?? 0)?.onEvent(event);
+    }
+  }
+
+  /** The fields of a request with an open id. */
+  numbered(requestId: number, request: Request): Request {
+    return { session: this.id, requestId, acknowledged: this.ids.acknowledged, ...request };
+  }
+
+  /** As `Call.send`, but throws `SessionEnded` when the session ends. */
+  async send(call: Call, ...stops: Latch[]): Promise<Message> {
+    try {
+      const response = await call.send(this.ended, ...stops);
+      if (response.error !== "session-expired") return response;
+      this.end("session-ended");
+    } catch (error) {
+      if (!this.loss) throw error;
+    }
+    throw new SessionEnded();
+  }
+
+  async close(): Promise<void> {
+    await within(this.timeoutMillis, [this.ended], async (stop) => {
+      for (const latch of this.unsettled) await waitFor(Infinity, latch, stop);
+    });
+    if (this.remainingMillis() === 0) return;
+    if (this.unsettled.size > 0) this.host.warn("closing before the outcome of a job is recorded");
+    this.end("closed");
+    const enter = (connection: Connection): void => {
+      if (connection.welcome?.cluster !== this.#cluster) throw new SessionEnded();
+    };
+    const route = { peers: this.peers, timeoutMillis: this.timeoutMillis, enter };
+    const call = new Call(route, () => ({ op: "closeSession", session: this.id }));
+    const response = await within(this.timeoutMillis / 3, [], (stop) => call.send(stop));
+    if (!response.ok && response.error !== "session-expired") throw errorOf(response);
+  }
+}
