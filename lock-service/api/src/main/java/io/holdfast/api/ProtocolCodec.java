@@ -258,7 +258,10 @@ public final class ProtocolCodec {
   private static Reply.Failed notJson(IOException broken) {
     if (broken instanceof StreamConstraintsException bound) {
       return Reply.Failed.of(
-          ErrorCode.LIMIT_EXCEEDED, "a JSON limit is exceeded: " + bound.getOriginalMessage());
+          ErrorCode.LIMIT_EXCEEDED,
+          "a JSON limit is exceeded: "
+              + bound.getOriginalMessage()
+              + "; send flatter or shorter JSON, because a retry fails again");
     }
     String where = "";
     if (broken instanceof JsonProcessingException processing) {

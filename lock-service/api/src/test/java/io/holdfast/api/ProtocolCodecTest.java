@@ -202,7 +202,7 @@ class ProtocolCodecTest {
           [3] | object
           {"id":1,"op":"cluster"} {} | unexpected data after
           [[{"id":1,"op":"cluster"}]] | object
-          {"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":1}}}}}}}}} | JSON limit
+          {"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":1}}}}}}}}} | send flatter
           """)
   void whatIsNotAMessageIsRejectedWithoutId(String json, String says) {
     Received received = Received.requests(json.getBytes(UTF_8));

@@ -21,6 +21,7 @@ import io.holdfast.locks.LockName;
 import io.holdfast.locks.ShortText;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -412,13 +413,21 @@ final class Replies {
         ErrorCode.LIMIT_EXCEEDED,
         exceeded.field(),
         exceeded.value(),
-        "%s would be %d; at most %d is allowed; request less, or %s",
+        "%s would be %d; at most %d is allowed; %s",
         exceeded.field(),
         exceeded.value(),
         exceeded.limit(),
-        exceeded.field().equals(Limit.LOCKS_PER_REQUEST.field())
-            ? "raise limit.locks-per-request"
-            : "release what is not needed");
+        adviceFor(exceeded.field()));
+  }
+
+  private static String adviceFor(String limit) {
+    if (Stream.of(Limit.OWNER_BYTES, Limit.VALUE_BYTES, Limit.METADATA_BYTES)
+        .anyMatch(size -> size.field().equals(limit))) {
+      return "shorten it, because a retry fails again";
+    }
+    return limit.equals(Limit.LOCKS_PER_REQUEST.field())
+        ? "request less, or raise limit.locks-per-request"
+        : "request less, or release what is not needed";
   }
 
   private static Reply.Failed deadlock(CommandResult.Deadlock deadlock) {

@@ -161,6 +161,22 @@ class PeerServiceEdgesTest {
   }
 
   @Test
+  void anOversizedOwnerMustBeShortened() {
+    ServiceCluster cluster =
+        new ServiceCluster(33, UnaryOperator.identity(), UnaryOperator.identity());
+    ServiceCluster.Client client = cluster.client(cluster.leader());
+    long session = client.openSession("h", 60_000);
+
+    Reply refused =
+        client.call(
+            new Request.Acquire(
+                session, 0, RequestId.of(1), "x", "o".repeat(257), AcquireMode.exclusive(), 0));
+
+    assertThat(errorOf(refused)).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
+    assertThat(refused.toString()).contains("shorten it").doesNotContain("release");
+  }
+
+  @Test
   void aWaitWhoseEndCouldNotBeToldIsRefusedBeforeItBegins() {
     PeerServiceSettings.Bounds bounds =
         new PeerServiceSettings.Bounds(100, 100, 100, 1, 100, 10, 5);

@@ -18,6 +18,7 @@ final class ClientLog {
   private final RepeatedEvent hoarding = new RepeatedEvent();
   private final RepeatedEvent connections = new RepeatedEvent();
   private final RepeatedEvent watches = new RepeatedEvent();
+  private final RepeatedEvent excessWatches = new RepeatedEvent();
   private final RepeatedEvent overloaded = new RepeatedEvent();
   private final RepeatedEvent delayed = new RepeatedEvent();
   private final RepeatedEvent unauthorized = new RepeatedEvent();
@@ -81,6 +82,16 @@ final class ClientLog {
         more ->
             LOG.warn(
                 "client {} was refused a watch: limit.watches-per-connection is reached{}",
+                from,
+                others(more)));
+  }
+
+  void excessWatches(String from) {
+    excessWatches.happened(
+        more ->
+            LOG.warn(
+                "client {} has more watches than limit.watches-per-connection, because it sent"
+                    + " them together; further ones are refused{}",
                 from,
                 others(more)));
   }

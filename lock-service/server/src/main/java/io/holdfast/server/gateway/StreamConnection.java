@@ -311,7 +311,12 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
       endOpening();
     }
     switch (reply.kind()) {
-      case WATCHING -> watches++;
+      case WATCHING -> {
+        // Watches that arrive together are admitted before any of them counts.
+        if (++watches > parts.settings().bounds().watchesPerConnection()) {
+          parts.clientLog().excessWatches(socket.remote());
+        }
+      }
       case UNWATCHED -> watches--;
       default -> {
         // Nothing else changes what the connection may do.

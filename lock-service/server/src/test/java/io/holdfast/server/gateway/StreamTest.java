@@ -3,6 +3,9 @@ package io.holdfast.server.gateway;
 import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
@@ -23,6 +26,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 @Tag("slow")
 class StreamTest {
@@ -240,6 +244,26 @@ class StreamTest {
       assertThat(refused.path("error").asText()).isEqualTo("overloaded");
       assertThat(refused.path("field").asText()).isEqualTo("requestsInFlight");
     }
+  }
+
+  @Test
+  void watchesThatPassTheBoundTogetherAreServedWithAWarning() throws Exception {
+    GatewayHarness.Settings settings = new GatewayHarness.Settings();
+    settings.watchesPerConnection = 1;
+    Logger logger = (Logger) LoggerFactory.getLogger("io.holdfast.gateway");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try (GatewayHarness harness = new GatewayHarness(settings.build());
+        RawStream stream = harness.stream().hello()) {
+      String watch = "{\"id\":%d,\"op\":\"watch\",\"prefix\":\"\"}";
+      stream.send("[" + watch.formatted(2) + "," + watch.formatted(3) + "]");
+      assertThat(stream.next().path("result").asText()).isEqualTo("watching");
+      assertThat(stream.next().path("result").asText()).isEqualTo("watching");
+    } finally {
+      logger.detachAppender(log);
+    }
+    assertThat(log.list).anyMatch(line -> line.getFormattedMessage().contains("more watches than"));
   }
 
   @Test
