@@ -80,6 +80,7 @@ final class Upkeep implements AutoCloseable {
       shortage = found;
       peer.refuseGrowth(found);
     }
+    peer.checkFiles();
     logFeatureLevel();
     logLimits();
     jobCapacity.at(peer.metrics().gauge(PeerGauge.JOBS_CAPACITY_PERCENT)).ifPresent(LOG::warn);

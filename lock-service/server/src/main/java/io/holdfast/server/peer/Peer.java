@@ -188,6 +188,11 @@ public final class Peer implements PeerPort, AutoCloseable {
     service.identify(build);
   }
 
+  /** See {@link MapDbLogStorage#checkFiles}. */
+  public void checkFiles() {
+    storage.checkFiles();
+  }
+
   /** See {@link MapDbLogStorage#syncLogEnd}. */
   public void syncLogEnd() {
     storage.syncLogEnd();

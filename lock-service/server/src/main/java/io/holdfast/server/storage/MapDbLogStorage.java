@@ -280,6 +280,14 @@ public final class MapDbLogStorage implements LogStorage {
     health().repairsEnded();
   }
 
+  /** Logs deleted files, and counts them as damage. Any thread; may wait for the disk. */
+  public void checkFiles() {
+    Scrubber repairs = scrubber;
+    if (repairs != null) {
+      repairs.checkPresence();
+    }
+  }
+
   public StorageHealth health() {
     return core.health();
   }

@@ -96,6 +96,17 @@ public final class Scrub {
         .or(() -> check(name, replay, inUse));
   }
 
+  /** The names of the segments and snapshots that a start needs. Reads no file. */
+  List<String> namesInUse() {
+    List<String> names = new ArrayList<>();
+    long last = log.newest().number();
+    for (long number = Math.max(1, oldestSegment()); number <= last; number++) {
+      names.add(FileNames.segment(number));
+    }
+    snapshots.stored().forEach(snapshot -> names.add(FileNames.snapshot(snapshot.last())));
+    return names;
+  }
+
   private long oldestSegment() {
     return log.locations().oldestSegment(log.newest().number());
   }

@@ -3,7 +3,9 @@ package io.holdfast.server.storage;
 import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -31,6 +33,7 @@ final class Scrubber implements AutoCloseable {
   private final Semaphore news = new Semaphore(0);
 
   private final Thread thread = new Thread(this::run, "holdfast-storage-scrub");
+  private final Path directory;
   private final Scrub scrub;
   private final Timing timing;
   private final StorageHealth health;
@@ -75,6 +78,7 @@ final class Scrubber implements AutoCloseable {
       Actions actions) {
     ReadRetries retries = new ReadRetries(millis -> !closesWithin(millis));
     this.scrub = scrubOf.apply(new UncachedDisk(directory, this::pause), retries);
+    this.directory = directory;
     this.timing = timing;
     this.health = health;
     this.actions = actions;
@@ -90,6 +94,23 @@ final class Scrubber implements AutoCloseable {
     if (health.found(damage)) {
       news.release();
       replace(List.of(damage));
+    }
+  }
+
+  /**
+   * Reports deleted files, which writes to open ones do not notice. Any thread; opens no file. The
+   * repair is left to the next pass, because it stops a peer whose directory is gone.
+   */
+  void checkPresence() {
+    List<String> missing = new ArrayList<>(health.awaitsHealing() ? List.of() : scrub.namesInUse());
+    missing.removeIf(name -> !Files.notExists(directory.resolve(name)));
+    missing.retainAll(scrub.namesInUse()); // The others were retired meanwhile.
+    if (health.lacksFiles(!missing.isEmpty())) {
+      LOG.error(
+          "{} was deleted. This peer still serves, but a restart would lose its data."
+              + " Next step: keep it running, save a backup, and see HoldfastDataDamaged in"
+              + " docs/monitoring.md",
+          directory.resolve(missing.get(0)));
     }
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.server.storage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ public final class StorageHealth {
   private final CompletableFuture<String> failedByDamage = new CompletableFuture<>();
   private final CompletableFuture<String> restartDue = new CompletableFuture<>();
   private final AtomicReference<@Nullable String> unrepaired = new AtomicReference<>();
+  private final AtomicBoolean lacksFiles = new AtomicBoolean();
   private volatile boolean awaitsHealing;
 
   /** Whether the store was found damaged at startup and is not set aside yet. */
@@ -24,7 +26,7 @@ public final class StorageHealth {
 
   /** Whether any known damage remains. */
   public boolean isDamaged() {
-    return awaitsHealing || unrepaired.get() != null || failedByDamage.isDone();
+    return awaitsHealing || lacksFiles.get() || unrepaired.get() != null || failedByDamage.isDone();
   }
 
   /** Stores that were set aside. */
@@ -57,6 +59,13 @@ public final class StorageHealth {
 
   void needsRestart(String reason) {
     restartDue.complete(reason);
+  }
+
+  /**
+   * @return whether files are missing now, and none was before
+   */
+  boolean lacksFiles(boolean now) {
+    return !lacksFiles.getAndSet(now) && now;
   }
 
   void quarantined() {

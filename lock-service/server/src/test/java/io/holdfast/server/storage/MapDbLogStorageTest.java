@@ -63,6 +63,27 @@ class MapDbLogStorageTest {
   }
 
   @Test
+  void aDeletedFileCountsAsDamageUntilItIsBack(@TempDir Path elsewhere) throws IOException {
+    try (MapDbLogStorage storage = started()) {
+      storage.startScrubbing(() -> {});
+      storage.persist(append(1));
+      listener.awaitAcknowledged(1);
+      storage.checkFiles();
+      assertThat(storage.health().isDamaged()).isFalse();
+
+      Path segment = directory.resolve(FileNames.segment(1));
+      Path moved = Files.move(segment, elsewhere.resolve("segment"));
+      storage.checkFiles();
+      assertThat(storage.health().isDamaged()).isTrue();
+      assertThat(storage.health().failedByDamage()).isNotDone();
+
+      Files.move(moved, segment);
+      storage.checkFiles();
+      assertThat(storage.health().isDamaged()).isFalse();
+    }
+  }
+
+  @Test
   void batchesThatArriveDuringACommitShareTheNextOne() {
     CountDownLatch reached = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
