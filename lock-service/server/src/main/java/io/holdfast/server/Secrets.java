@@ -6,8 +6,6 @@ import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.gateway.Gateway;
 import io.holdfast.server.peer.Peer;
 import io.holdfast.server.security.CurrentPrincipals;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +39,7 @@ final class Secrets {
   private final Config config;
   private final List<Secret> secrets;
   private final Runnable reopenAudit;
-  private Map<Path, String> stamps;
+  private Map<Path, FileStamp> stamps = Map.of();
   private long looks;
 
   Secrets(
@@ -153,19 +151,16 @@ final class Secrets {
     }
   }
 
-  private Map<Path, String> stamps() {
-    Map<Path, String> found = new HashMap<>();
+  private Map<Path, FileStamp> stamps() {
+    Map<Path, FileStamp> found = new HashMap<>();
     for (ConfigKey<Path> key : FILES) {
-      config.find(key).ifPresent(file -> found.put(file, stamp(file)));
+      config
+          .find(key)
+          .ifPresent(
+              file ->
+                  found.put(
+                      file, FileStamp.of(file, stamps.getOrDefault(file, FileStamp.MISSING))));
     }
     return found;
-  }
-
-  private static String stamp(Path file) {
-    try {
-      return Files.getLastModifiedTime(file) + "/" + Files.size(file);
-    } catch (IOException e) {
-      return "missing"; // The next attempt to read the file will say why.
-    }
   }
 }
