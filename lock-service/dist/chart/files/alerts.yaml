@@ -29,7 +29,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.peer }} of {{ $labels.job }} has damaged data that is not repaired yet"
-          description: It is waiting for a quorum of the other peers, or cannot replace its files. See its log.
+          description: It is waiting for a quorum of the other peers, cannot replace its files, or has lost some. See its log.
           runbook_url: docs/monitoring.md#holdfastdatadamaged
 
       # A peer usually heals just after it starts, before its counter was ever scraped at 0.
@@ -75,6 +75,16 @@ groups:
           summary: "{{ $labels.peer }} of {{ $labels.job }} is running but not ready"
           description: It cannot reach a leader, was removed, or is still catching up. See /health/ready.
           runbook_url: docs/monitoring.md#holdfastpeernotready
+
+      - alert: HoldfastPeerDuplicated
+        expr: max by (job, to, address, other_address) (holdfast_transport_duplicate) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Two processes run as {{ $labels.to }} of {{ $labels.job }}, at {{ $labels.address }} and {{ $labels.other_address }}
+          description: A copy of the peer's machine or data directory was started. Stop the copy.
+          runbook_url: docs/monitoring.md#holdfastpeerduplicated
 
       - alert: HoldfastLeaderChanges
         expr: max by (job) (increase(holdfast_peer_leader_changes_total[10m])) > 6

@@ -120,6 +120,23 @@ tests:
               description: Below 64 MB a peer rejects new locks; with a full disk it stops participating.
               runbook_url: docs/monitoring.md#holdfastdiskfull
 
+  - name: a copy that two peers report
+    interval: 15s
+    input_series:
+      - {series: 'holdfast_transport_duplicate{job="holdfast-a", peer="peer-1", to="peer-2"}', values: 0x20}
+      - {series: 'holdfast_transport_duplicate{job="holdfast-a", peer="peer-1", to="peer-3", address="lock-3:7800", other_address="192.0.2.9"}', values: 1x20}
+      - {series: 'holdfast_transport_duplicate{job="holdfast-a", peer="peer-2", to="peer-3", address="lock-3:7800", other_address="192.0.2.9"}', values: 1x20}
+    alert_rule_test:
+      - {alertname: HoldfastPeerDuplicated, eval_time: 45s, exp_alerts: []}
+      - alertname: HoldfastPeerDuplicated
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: holdfast-a, to: peer-3, address: "lock-3:7800", other_address: 192.0.2.9, severity: critical}
+            exp_annotations:
+              summary: Two processes run as peer-3 of holdfast-a, at lock-3:7800 and 192.0.2.9
+              description: A copy of the peer's machine or data directory was started. Stop the copy.
+              runbook_url: docs/monitoring.md#holdfastpeerduplicated
+
   - name: an upgrade that ends after 50 minutes, one that stays unfinished, and a peer that replays its log
     interval: 1m
     input_series:

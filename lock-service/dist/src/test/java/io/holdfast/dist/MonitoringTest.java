@@ -123,8 +123,23 @@ class MonitoringTest {
       cluster.start(WATCHED);
       cluster.awaitReady(Waits.TIMEOUT);
       alerts.clears("FeatureLevelHeldBack");
+      runACopy(cluster.plan(), alerts);
       return alerts.seen();
     }
+  }
+
+  private void runACopy(ClusterPlan plan, QuickAlerts alerts) throws Exception {
+    ClusterPlan.PeerPlan copy = ClusterPlan.onFreePorts("copy", folder.resolve("copy"), 1).peer(1);
+    Files.createDirectories(copy.directory());
+    SmallDisk.run("cp", "-R", plan.peer(1).dataDirectory().toString(), copy.directory().toString());
+    List<ClusterPlan.PeerPlan> peers = List.of(copy, plan.peer(2), plan.peer(WATCHED));
+    try (LocalCluster copied =
+        new LocalCluster(
+            new ClusterPlan(plan.clusterId(), folder, peers, plan.settings()), JVM_OPTIONS)) {
+      copied.start(1);
+      alerts.fires("PeerDuplicated", "to='peer-1'", "other_address='127.0.0.1'");
+    }
+    alerts.clears("PeerDuplicated");
   }
 
   private Set<String> alertsOfFaults(LocalCluster cluster, SmallDisk disk, List<Path> rules)

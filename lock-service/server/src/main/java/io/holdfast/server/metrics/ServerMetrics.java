@@ -164,6 +164,7 @@ public final class ServerMetrics implements AutoCloseable {
   /** Adds what the transport counts, for the peers that it talks to when it is asked. */
   public void bindTransport(Supplier<TransportMetrics> metrics) {
     beforeScrape = () -> followLinks(metrics);
+    registry.getPrometheusRegistry().register(() -> DuplicateGauge.of(peer, metrics.get()));
     measure(
         "transport.certificate.expiry.seconds",
         PEER_CERTIFICATE,

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jgroups.Address;
+import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,9 +114,10 @@ final class FrameInbox {
     } else if (filter.dropsFrom(sender)) {
       link.countCut();
       return;
-    } else {
-      noteSender(link, source, frame.senderEpoch(), bytes, now);
+    } else if (noteSender(link, source, frame.senderEpoch(), bytes, now)) {
       noteMessage(link, frame.message());
+    } else {
+      return;
     }
     try {
       listener.received(frame.sender(), frame.message());
@@ -124,8 +126,18 @@ final class FrameInbox {
     }
   }
 
-  private void noteSender(PeerLink link, Address source, long epoch, int bytes, long now) {
-    InboundHalf.News news = link.inbound().heard(source, epoch, bytes, now);
+  /** Returns false if the sender is an ignored copy of the peer. */
+  private boolean noteSender(PeerLink link, Address source, long epoch, int bytes, long now) {
+    PeerProcesses.Sender sender =
+        link.processes().isSteady(epoch)
+            ? PeerProcesses.Sender.KNOWN
+            : link.processes().sent(epoch, ((IpAddress) source).getIpAddress());
+    if (sender == PeerProcesses.Sender.IGNORED) {
+      sources.remove(source); // Its open connection would hide the end of the original.
+      return false;
+    }
+    InboundHalf.News news =
+        link.inbound().heard(source, epoch, sender == PeerProcesses.Sender.NEW, bytes, now);
     if (sources.get(source) != link) {
       sources.put(source, link);
     }
@@ -133,6 +145,7 @@ final class FrameInbox {
         && link.connectedBefore(restarted.formerHeardAtNanos())) {
       links.replace(link);
     }
+    return true;
   }
 
   private static void noteMessage(PeerLink link, Message message) {

@@ -3,6 +3,7 @@ package io.holdfast.server.transport;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ final class HostChoice {
   private final Set<InetAddress> tried = new HashSet<>();
   private final Map<InetAddress, Long> wrongSinceNanos = new ConcurrentHashMap<>();
   private int nextHint;
+  private volatile Set<InetAddress> named = Set.of();
 
   HostChoice(String name, List<Supplier<@Nullable InetAddress>> hints) {
     this.name = name;
@@ -52,11 +54,23 @@ final class HostChoice {
     }
     nextHint = 0;
     tried.clear();
-    InetAddress resolved = InetAddress.getByName(name);
+    InetAddress resolved = resolve();
     if (wrongSinceNanos.containsKey(resolved)) {
       throw new ConnectException(resolved + " belongs to another peer or program");
     }
     tried.add(resolved);
     return resolved;
+  }
+
+  /** Returns the first host of the name. May wait for DNS. */
+  InetAddress resolve() throws UnknownHostException {
+    InetAddress[] all = InetAddress.getAllByName(name);
+    named = Set.copyOf(List.of(all));
+    return all[0];
+  }
+
+  /** The hosts that the name resolved to last. */
+  Set<InetAddress> named() {
+    return named;
   }
 }

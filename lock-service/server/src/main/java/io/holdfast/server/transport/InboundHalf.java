@@ -21,24 +21,22 @@ final class InboundHalf {
 
   /** What a frame told about its sender, besides its message. */
   sealed interface News {
-    /** The sender is the process that was heard last. */
+    /** The sender is a process that was heard before. */
     record None() implements News {}
 
-    /** The sender is another process than the one last heard at {@code formerHeardAtNanos}. */
+    /** The sender is a new process; the former one was last heard at {@code formerHeardAtNanos}. */
     record Restarted(long formerHeardAtNanos) implements News {}
   }
 
   private static final News NONE = new News.None();
 
-  synchronized News heard(Address from, long senderEpoch, int bytes, long nowNanos) {
+  synchronized News heard(Address from, long senderEpoch, boolean isNew, int bytes, long nowNanos) {
     News news = NONE;
-    if (epoch != senderEpoch) {
-      if (receivedFrames > 0) {
-        restarts++;
-        news = new News.Restarted(heardAtNanos);
-      }
-      epoch = senderEpoch;
+    if (isNew && receivedFrames > 0) {
+      restarts++;
+      news = new News.Restarted(heardAtNanos);
     }
+    epoch = senderEpoch;
     source = from;
     alive = true;
     heardAtNanos = nowNanos;

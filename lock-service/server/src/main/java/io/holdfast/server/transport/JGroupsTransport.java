@@ -53,6 +53,8 @@ public final class JGroupsTransport implements Transport {
       Executors.newSingleThreadExecutor(daemon("peer-connection-closer"));
   private final ScheduledExecutorService checker =
       Executors.newSingleThreadScheduledExecutor(daemon("peer-link-checker"));
+  private final ScheduledExecutorService prober =
+      Executors.newSingleThreadScheduledExecutor(daemon("peer-link-prober"));
 
   private volatile Map<PeerId, PeerLink> links = Map.of();
   private volatile boolean closed;
@@ -118,17 +120,31 @@ public final class JGroupsTransport implements Transport {
       channel.addAddressGenerator(() -> PeerLink.addressOf(self)).setName(self.toString());
       running = new Running(stack, inbox, channel, certificates);
       channel.connect(settings.identity().clusterId());
-      var unused =
-          checker.scheduleWithFixedDelay(
-              this::checkLinks,
-              LinkTiming.CHECK_MILLIS,
-              LinkTiming.CHECK_MILLIS,
-              TimeUnit.MILLISECONDS);
+      repeat(checker, this::checkLinks);
+      repeat(prober, () -> links.values().forEach(link -> link.duplicates().check(this::abort)));
+      if (certificates != null) {
+        KeyTrial trial = new KeyTrial(certificates, watch, timing);
+        repeat(prober, () -> links.values().forEach(trial::check));
+      }
     } catch (Exception e) {
       close();
       throw new IllegalStateException(
           "cannot listen for peers on " + settings.listen() + tlsFiles() + ": " + e, e);
     }
+  }
+
+  private void repeat(ScheduledExecutorService thread, Runnable check) {
+    Runnable logged =
+        () -> {
+          try {
+            check.run();
+          } catch (RuntimeException | Error error) {
+            refusals.error(error); // If it were thrown, the executor would cancel all checks.
+          }
+        };
+    var unused =
+        thread.scheduleWithFixedDelay(
+            logged, LinkTiming.CHECK_MILLIS, LinkTiming.CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -261,16 +277,12 @@ public final class JGroupsTransport implements Transport {
     if (closed || current == null) {
       return;
     }
-    try {
-      for (PeerLink link : links.values()) {
-        abort(link.check());
-        FrameMessage ping = link.acceptPing();
-        if (ping != null) {
-          queue(current, ping);
-        }
+    for (PeerLink link : links.values()) {
+      abort(link.check());
+      FrameMessage ping = link.acceptPing();
+      if (ping != null) {
+        queue(current, ping);
       }
-    } catch (RuntimeException | Error error) {
-      refusals.error(error); // If it were thrown, the executor would silently cancel all checks.
     }
   }
 
@@ -327,7 +339,12 @@ public final class JGroupsTransport implements Transport {
 
   public TransportMetrics metrics() {
     Map<PeerId, TransportMetrics.Peer> peers = new HashMap<>();
-    links.forEach((peer, link) -> peers.put(peer, link.metrics()));
+    Map<PeerId, TransportMetrics.Duplicate> duplicates = new HashMap<>();
+    links.forEach(
+        (peer, link) -> {
+          peers.put(peer, link.metrics());
+          link.duplicate().ifPresent(found -> duplicates.put(peer, found));
+        });
     Running current = running;
     return new TransportMetrics(
         peers,
@@ -340,7 +357,8 @@ public final class JGroupsTransport implements Transport {
         refusals.listenerFailures(),
         current == null || current.certificates() == null
             ? CertificateExpiry.NONE
-            : current.certificates().expirySeconds());
+            : current.certificates().expirySeconds(),
+        duplicates);
   }
 
   @Override
@@ -350,6 +368,7 @@ public final class JGroupsTransport implements Transport {
     }
     closed = true;
     checker.shutdown();
+    prober.shutdown();
     for (PeerLink link : links.values()) {
       PeerConnection connection = link.detach();
       if (connection != null) {

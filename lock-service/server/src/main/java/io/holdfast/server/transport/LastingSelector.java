@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
  * exception (NioBaseServer.Acceptor.run). The peer would never hear another again.
  */
 final class LastingSelector extends LazyThreadFactory {
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  /** After a failed accept; the connection still waits, so a retry fails at once. */
+  static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   LastingSelector() {
     super("jgroups", false, true);

@@ -56,15 +56,18 @@ final class LinkWatch {
       return;
     }
     // Two clusters may share an id. A peer that has joined none must not be led into the wrong one.
-    long own = founding;
-    boolean sharesAddresses = greeting.founding() == own;
+    boolean sharesAddresses = greeting.founding() == founding;
     if (!greeting.peer().equals(from.link().peer())) {
       if (sharesAddresses) {
         report(new Contact(greeting.peer(), greeting.epoch(), from.getIpAddress()));
       }
       closeWrong(from, greeting.peer());
-    } else if (sharesAddresses || own == 0 || greeting.founding() == 0) {
+    } else if (mayShareCluster(greeting)) {
       // Otherwise the connection stays unproven but open, so that Raft can report the conflict.
+      if (!from.link().processes().greeted(greeting.epoch(), from.getIpAddress())) {
+        closeWrong(from, "a copy of " + greeting.peer());
+        return;
+      }
       from.link().outbound().greeted(from, greeting, System.nanoTime());
     }
     if (sharesAddresses && !greeting.peer().equals(self.peer())) {
@@ -72,9 +75,22 @@ final class LinkWatch {
     }
   }
 
+  private boolean mayShareCluster(Greeting greeting) {
+    long own = founding;
+    return greeting.founding() == own || own == 0 || greeting.founding() == 0;
+  }
+
+  /** Whether the bytes are a greeting of the link's peer, and not of an ignored copy. */
+  boolean isFrom(PeerLink link, byte[] bytes) {
+    return Greeting.decode(self.clusterId(), bytes)
+        .filter(it -> it.peer().equals(link.peer()) && mayShareCluster(it))
+        .filter(it -> !link.processes().ignores(it.epoch()))
+        .isPresent();
+  }
+
   private void report(Contact contact) {
     PeerLink link = links.get().get(contact.peer());
-    if (link != null) {
+    if (link != null && !link.processes().ignores(contact.epoch())) {
       link.outbound().report(contact);
     }
   }

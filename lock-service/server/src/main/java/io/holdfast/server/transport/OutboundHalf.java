@@ -4,6 +4,7 @@ import io.holdfast.raft.PeerId;
 import io.holdfast.server.transport.Greeting.Contact;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +97,12 @@ final class OutboundHalf {
   synchronized void report(Contact contact) {
     reported = contact;
     reportAgeChecks = 0;
+  }
+
+  synchronized void forgetReportIf(Predicate<Contact> isWrong) {
+    if (reported != null && isWrong.test(reported)) {
+      reported = null;
+    }
   }
 
   synchronized @Nullable InetAddress reportedHost() {

@@ -15,12 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.NoSuchAlgorithmException;
 import java.security.UnrecoverableKeyException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -30,6 +32,7 @@ import javax.net.ssl.X509TrustManager;
 import javax.security.auth.x500.X500Principal;
 import org.jgroups.Address;
 import org.jgroups.stack.IpAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This peer's certificate, and the check of the other peers' certificates. With {@link
@@ -41,16 +44,18 @@ final class PeerCertificates {
 
   private final PeerTls files;
   private final Map<Address, SSLSocket> incoming = new ConcurrentHashMap<>();
-  private volatile InUse inUse;
+  private volatile Secured inUse;
+  private volatile @Nullable Secured waiting;
 
-  private record InUse(PeerKey key, Trust trust, SSLContext context, long expirySeconds) {
-    static InUse of(PeerKey key, Trust trust) throws GeneralSecurityException {
+  /** A key with the trust that was current when it was read. */
+  record Secured(PeerKey key, Trust trust, SSLContext context, long expirySeconds) {
+    static Secured of(PeerKey key, Trust trust) throws GeneralSecurityException {
       TrustManager[] managers = trust.managers();
-      return new InUse(key, trust, key.context(managers), key.expirySeconds(managers));
+      return new Secured(key, trust, key.context(managers), key.expirySeconds(managers));
     }
   }
 
-  private record Trust(X509TrustManager manager) {
+  record Trust(X509TrustManager manager) {
     TrustManager[] managers() {
       return new TrustManager[] {manager};
     }
@@ -61,13 +66,13 @@ final class PeerCertificates {
    */
   PeerCertificates(PeerTls files) throws GeneralSecurityException, IOException {
     this.files = files;
-    this.inUse = InUse.of(readKey(), readTrust());
+    this.inUse = Secured.of(readKey(), readTrust());
   }
 
   /**
    * Reads the files again. New connections use them; existing ones go on. A trust store with any
    * certificate takes effect, so that trust can always be withdrawn. A key takes effect unless the
-   * one in use works better.
+   * one in use works better. If it merely is not trusted here, it waits for a {@link KeyTrial}.
    *
    * @throws IOException if a file was refused; the other one is in effect
    */
@@ -80,12 +85,21 @@ final class PeerCertificates {
       refusals.add(e.getMessage());
     }
     PeerKey key = inUse.key();
+    Secured untrusted = null;
     try {
-      key = requireNoWorse(readKey(), trust, self);
+      PeerKey next = readKey();
+      PeerKey.Trial tried = trial(next, trust, self);
+      if (tried.flaw() == null || tried.rank().compareTo(trial(key, trust, self).rank()) >= 0) {
+        key = next;
+      } else {
+        refusals.add(refusal(tried));
+        untrusted = tried.othersMayAccept() ? Secured.of(next, trust) : null;
+      }
     } catch (IOException | GeneralSecurityException e) {
       refusals.add(e.getMessage());
     }
-    inUse = InUse.of(key, trust);
+    inUse = Secured.of(key, trust);
+    waiting = untrusted;
     if (!refusals.isEmpty()) {
       throw new IOException(String.join("; ", refusals));
     }
@@ -93,7 +107,7 @@ final class PeerCertificates {
 
   /** Why the other peers may refuse the key that is in use. */
   Optional<String> flaw(PeerId self) throws GeneralSecurityException {
-    InUse current = inUse;
+    Secured current = inUse;
     return Optional.ofNullable(trial(current.key(), current.trust(), self).flaw())
         .map(why -> "the key in use from " + files.keyStore() + " may be refused: " + why);
   }
@@ -104,18 +118,31 @@ final class PeerCertificates {
         files.trustsItself() ? trust.managers() : key.itself(), files.subjects().get(self));
   }
 
-  private PeerKey requireNoWorse(PeerKey next, Trust trust, PeerId self)
-      throws IOException, GeneralSecurityException {
-    PeerKey.Trial tried = trial(next, trust, self);
-    if (tried.flaw() != null
-        && tried.rank().compareTo(trial(inUse.key(), trust, self).rank()) < 0) {
-      String advice =
-          tried.rank() == PeerKey.Rank.NOT_TRUSTED
-              ? "; if only the other peers are to trust it, set peer-tls.trusts-itself = false"
-              : "";
-      throw new IOException(files.keyStore() + " cannot be used: " + tried.flaw() + advice);
+  private String refusal(PeerKey.Trial tried) {
+    String advice =
+        tried.othersMayAccept()
+            ? "; if only the other peers are to trust it, set peer-tls.trusts-itself = false"
+            : "";
+    return files.keyStore() + " cannot be used: " + tried.flaw() + advice;
+  }
+
+  SSLContext context() {
+    return inUse.context();
+  }
+
+  Optional<Secured> waiting() {
+    return Optional.ofNullable(waiting);
+  }
+
+  /** Takes the waiting key, and returns true, unless a reload has withdrawn the one tried. */
+  synchronized boolean adopt(Secured tried) {
+    Secured next = waiting;
+    if (next == null || !next.key().certificates().equals(tried.key().certificates())) {
+      return false;
     }
-    return next;
+    inUse = next;
+    waiting = null;
+    return true;
   }
 
   private Trust requireCertificate(Trust trust) throws IOException {
@@ -159,6 +186,10 @@ final class PeerCertificates {
           + ForeignSyntax.in(new String(password))
               .map(syntax -> "; " + syntax.explanation())
               .orElse("");
+    }
+    if (failure.getCause() instanceof NoSuchAlgorithmException missing) {
+      return "Java %d lacks an algorithm that protects it, such as PBMAC1 (%s); export it again without PBMAC1, or choose cert-manager's profile Modern2023"
+          .formatted(Runtime.version().feature(), missing.getMessage());
     }
     return failure instanceof FileSystemException
         ? "it cannot be opened"
@@ -215,10 +246,9 @@ final class PeerCertificates {
   }
 
   /** Puts TLS over an outgoing connection. */
-  SSLSocket secure(Socket plain) throws IOException {
+  static SSLSocket secure(Socket plain, SSLContext context) throws IOException {
     String host = ((InetSocketAddress) plain.getRemoteSocketAddress()).getHostString();
-    return (SSLSocket)
-        inUse.context().getSocketFactory().createSocket(plain, host, plain.getPort(), true);
+    return (SSLSocket) context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
   }
 
   private final class Listening extends ServerSocketFactory {
@@ -256,7 +286,14 @@ final class PeerCertificates {
 
     @Override
     public Socket accept() throws IOException {
-      Socket plain = super.accept();
+      Socket plain;
+      try {
+        plain = super.accept();
+      } catch (IOException e) {
+        // JGroups retries at once, which without a free file descriptor would occupy a core.
+        LockSupport.parkNanos(isClosed() ? 0 : LastingSelector.PAUSE_NANOS);
+        throw e;
+      }
       SSLSocket secured =
           (SSLSocket)
               inUse.context().getSocketFactory().createSocket(plain, (InputStream) null, true);

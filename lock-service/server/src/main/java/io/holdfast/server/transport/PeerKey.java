@@ -4,9 +4,12 @@ import io.holdfast.server.security.CertificateExpiry;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -24,11 +27,18 @@ import org.jspecify.annotations.Nullable;
 final class PeerKey {
   private static final int STEPS_MAX = 1_000;
   private static final int FLIGHT_BYTES_MAX = 128 << 10;
+  private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+  private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+  private static final String ANY_USAGE = "2.5.29.37.0";
 
   private final KeyStore store;
   private final KeyManagerFactory keys;
+  private final List<Certificate> certificates = new ArrayList<>();
 
-  /** How well a key works, from worst to best. */
+  /**
+   * How well a key works, from worst to best. A reload never replaces the key in use with one of a
+   * lower rank.
+   */
   enum Rank {
     UNUSABLE,
     WRONG_SUBJECT,
@@ -44,8 +54,13 @@ final class PeerKey {
 
   /**
    * @param flaw why the key may not work; null if it is flawless
+   * @param othersMayAccept whether its only flaw is that this peer does not trust it
    */
-  record Trial(Rank rank, @Nullable String flaw) {}
+  record Trial(Rank rank, @Nullable String flaw, boolean othersMayAccept) {
+    Trial(Rank rank, @Nullable String flaw) {
+      this(rank, flaw, false);
+    }
+  }
 
   /** Names no CA to the other side, which would show only a certificate that this CA has signed. */
   private record WithoutIssuers(X509TrustManager checks) implements X509TrustManager {
@@ -71,6 +86,12 @@ final class PeerKey {
     this.store = store;
     this.keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(store, password);
+    for (String alias : Collections.list(store.aliases())) {
+      Certificate[] chain = store.getCertificateChain(alias);
+      if (chain != null) {
+        certificates.addAll(List.of(chain));
+      }
+    }
   }
 
   static X509TrustManager trusting(KeyStore store) throws GeneralSecurityException {
@@ -102,7 +123,7 @@ final class PeerKey {
    */
   Trial tryWith(TrustManager[] trusted, @Nullable X500Principal subject)
       throws GeneralSecurityException {
-    if (!hasKey()) {
+    if (certificates.isEmpty()) {
       return new Trial(Rank.UNUSABLE, "it contains no private key");
     }
     try {
@@ -111,8 +132,10 @@ final class PeerKey {
     } catch (SSLException refusal) {
       String why = "the trust store does not accept its certificate: " + refusal.getMessage();
       try {
-        return flawOf(shownTo(itself()), subject, Rank.OUT_OF_DATE)
-            .orElse(new Trial(Rank.NOT_TRUSTED, why));
+        X509Certificate shown = shownTo(itself());
+        return flawOf(shown, subject, Rank.OUT_OF_DATE)
+            .or(() -> wrongUsage(shown))
+            .orElse(new Trial(Rank.NOT_TRUSTED, why, true));
       } catch (SSLException e) {
         return new Trial(Rank.UNUSABLE, "a TLS 1.3 handshake with it fails: " + e.getMessage());
       }
@@ -131,18 +154,35 @@ final class PeerKey {
                 .formatted(shown.getSubjectX500Principal(), subject)));
   }
 
+  /** Java checks the usage only of a certificate that it trusts through a CA. */
+  private static Optional<Trial> wrongUsage(X509Certificate shown) {
+    List<String> usages;
+    try {
+      usages = shown.getExtendedKeyUsage();
+    } catch (CertificateException e) {
+      return Optional.empty();
+    }
+    if (usages == null
+        || usages.contains(ANY_USAGE)
+        || usages.containsAll(List.of(SERVER_AUTH, CLIENT_AUTH))
+        || shown.getIssuerX500Principal().equals(shown.getSubjectX500Principal())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Trial(
+            Rank.NOT_TRUSTED,
+            "the extended key usage of its certificate lacks %s; have it issued with both serverAuth and clientAuth"
+                .formatted(usages.contains(CLIENT_AUTH) ? "serverAuth" : "clientAuth")));
+  }
+
   private X509Certificate shownTo(TrustManager[] trusted)
       throws GeneralSecurityException, SSLException {
     return (X509Certificate) shakeHands(context(trusted)).getPeerCertificates()[0];
   }
 
-  private boolean hasKey() throws GeneralSecurityException {
-    for (String alias : Collections.list(store.aliases())) {
-      if (store.getCertificateChain(alias) != null) {
-        return true;
-      }
-    }
-    return false;
+  /** The certificates of all private keys. */
+  List<Certificate> certificates() {
+    return certificates;
   }
 
   /** Takes both roles, as a peer does, and returns the session of the accepting side. */

@@ -80,6 +80,9 @@ final class PeerLink {
   private final LinkTiming timing;
   private final LinkFailures failures;
   private final HostChoice hosts;
+  private final PeerProcesses processes;
+  private final DuplicateWatch duplicates;
+  private final AtomicReference<@Nullable DialedAddress> refusedAt = new AtomicReference<>();
 
   private volatile long connectNotBeforeNanos = System.nanoTime();
 
@@ -104,7 +107,14 @@ final class PeerLink {
     this.timing = timing;
     this.failures = new LinkFailures(peer + " at " + address, timing);
     this.outbound = new OutboundHalf(timing, failures);
-    this.hosts = new HostChoice(address.getHost(), List.of(inbound::host, outbound::reportedHost));
+    this.hosts =
+        new HostChoice(address.getHost(), List.of(this::heardHost, outbound::reportedHost));
+    this.processes = new PeerProcesses(hosts::named, timing);
+    this.duplicates = new DuplicateWatch(this, hosts);
+  }
+
+  private @Nullable InetAddress heardHost() {
+    return processes.ignores(inbound.epoch()) ? null : inbound.host();
   }
 
   /**
@@ -141,6 +151,22 @@ final class PeerLink {
 
   OutboundHalf outbound() {
     return outbound;
+  }
+
+  PeerProcesses processes() {
+    return processes;
+  }
+
+  DuplicateWatch duplicates() {
+    return duplicates;
+  }
+
+  Optional<TransportMetrics.Duplicate> duplicate() {
+    return processes.duplicate(address.toString());
+  }
+
+  long openedAtNanos() {
+    return openedAtNanos;
   }
 
   /** Where the peer responds; empty without an open connection on which it does. */
@@ -324,10 +350,16 @@ final class PeerLink {
    * A secured connection that reached the other side has broken. A refusal of either certificate
    * shows as various errors, even after the handshake, but always before a greeting.
    */
-  void securedBroke() {
+  void securedBroke(DialedAddress at) {
     if (outbound.greetingSince(openedAtNanos).isEmpty()) {
       connectNotBeforeNanos = System.nanoTime() + REFUSED_PAUSE_NANOS;
+      refusedAt.set(at);
     }
+  }
+
+  /** Where a secured connection was refused since the previous call, if one was. */
+  @Nullable DialedAddress takeRefusal() {
+    return refusedAt.getAndSet(null);
   }
 
   /**
@@ -335,6 +367,8 @@ final class PeerLink {
    * connection, for the caller to abort, if it has failed.
    */
   @Nullable PeerConnection check() {
+    processes.check();
+    outbound.forgetReportIf(contact -> processes.ignores(contact.epoch()));
     PeerConnection current = connection.get();
     if (current != null && current.isShakingHands()) {
       return System.nanoTime() - openedAtNanos >= timing.handshakeNanos()

@@ -9,7 +9,6 @@ import java.util.Objects;
 import javax.net.ssl.SSLSocket;
 import org.jgroups.blocks.cs.TcpBaseServer;
 import org.jgroups.blocks.cs.TcpConnection;
-import org.jgroups.stack.IpAddress;
 import org.jgroups.util.Util;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,7 @@ final class TlsPeerConnection extends TcpConnection implements PeerConnection {
   private volatile boolean disowned;
 
   TlsPeerConnection(
-      IpAddress address, TcpBaseServer server, PeerLink link, PeerCertificates certificates)
+      DialedAddress address, TcpBaseServer server, PeerLink link, PeerCertificates certificates)
       throws Exception {
     super(address, server);
     this.link = link;
@@ -43,7 +42,7 @@ final class TlsPeerConnection extends TcpConnection implements PeerConnection {
     connect(peer_addr, false);
     TurnTakingSocket below = new TurnTakingSocket(sock.getChannel());
     plain = below;
-    SSLSocket tls = certificates.secure(below);
+    SSLSocket tls = PeerCertificates.secure(below, certificates.context());
     secured = tls;
     tls.startHandshake();
     certificates.require(tls, link.peer());
@@ -64,7 +63,7 @@ final class TlsPeerConnection extends TcpConnection implements PeerConnection {
   @Override
   protected void doClose() {
     if (secured != null && !disowned) {
-      link.securedBroke();
+      link.securedBroke((DialedAddress) peer_addr);
     }
     Util.close(secured, sock);
     Util.close(plain); // Read last: one that is made later finds its channel closed.

@@ -19,6 +19,7 @@ import java.util.Map;
  * @param listenerFailures messages whose receiver threw
  * @param certificateExpirySeconds when this peer's certificate chain expires, since the Unix epoch;
  *     0 without TLS
+ * @param duplicates the peers whose identity two processes have now
  */
 public record TransportMetrics(
     Map<PeerId, Peer> peers,
@@ -29,11 +30,44 @@ public record TransportMetrics(
     long sentToStrangers,
     long receivedFromStrangers,
     long listenerFailures,
-    long certificateExpirySeconds) {
+    long certificateExpirySeconds,
+    Map<PeerId, Duplicate> duplicates) {
   public TransportMetrics {
     peers = Map.copyOf(peers);
     refusedFrames = Map.copyOf(refusedFrames);
+    duplicates = Map.copyOf(duplicates);
   }
+
+  /** Without duplicates. */
+  public TransportMetrics(
+      Map<PeerId, Peer> peers,
+      Map<CodecException.Reason, Long> refusedFrames,
+      long brokenConnections,
+      long bundlerDrops,
+      long unencodable,
+      long sentToStrangers,
+      long receivedFromStrangers,
+      long listenerFailures,
+      long certificateExpirySeconds) {
+    this(
+        peers,
+        refusedFrames,
+        brokenConnections,
+        bundlerDrops,
+        unencodable,
+        sentToStrangers,
+        receivedFromStrangers,
+        listenerFailures,
+        certificateExpirySeconds,
+        Map.of());
+  }
+
+  /**
+   * Where two processes with one identity are.
+   *
+   * @param ignored whether the one at {@code otherAddress} is ignored
+   */
+  public record Duplicate(String address, String otherAddress, boolean ignored) {}
 
   /**
    * One link.

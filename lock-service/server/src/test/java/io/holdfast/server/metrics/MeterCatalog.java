@@ -48,6 +48,9 @@ final class MeterCatalog {
     families.add(gauge("gateway", "requests.in.flight", "Requests accepted and not yet answered"));
     families.add(gauge("gateway", "certificate.expiry.seconds", ServerMetrics.CLIENT_CERTIFICATE));
     families.add(gauge("transport", "certificate.expiry.seconds", ServerMetrics.PEER_CERTIFICATE));
+    families.add(
+        new Family(
+            DuplicateGauge.NAME, "gauge", "to, address, other_address", DuplicateGauge.MEANING));
     for (TransportMeter meter : TransportMeter.values()) {
       families.add(
           new Family(

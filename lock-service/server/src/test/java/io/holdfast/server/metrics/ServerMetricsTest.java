@@ -104,6 +104,20 @@ class ServerMetricsTest {
     }
   }
 
+  @Test
+  void aDuplicateIsNamedWithBothAddresses() {
+    try (ServerMetrics metrics = new ServerMetrics("peer-1", "1.2.3", "c0ffee")) {
+      Map<PeerId, TransportMetrics.Duplicate> found =
+          Map.of(OTHER, new TransportMetrics.Duplicate("a:1", "b", true));
+      metrics.bindTransport(
+          () ->
+              new TransportMetrics(linkedTo(OTHER).peers(), Map.of(), 0, 0, 0, 0, 0, 0, 0, found));
+      assertThat(metrics.scrape())
+          .contains(
+              "duplicate{address=\"a:1\",other_address=\"b\",peer=\"peer-1\",to=\"peer-2\"} 1");
+    }
+  }
+
   private static TransportMetrics linkedTo(PeerId other) {
     TransportMetrics.Peer link =
         new TransportMetrics.Peer(

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.fixtures.Identity;
 import io.holdfast.raft.PeerId;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,7 +18,9 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeAll;
@@ -182,6 +188,71 @@ class PeerCertificatesTest {
 
     assertThat(daysLeft()).isEqualTo(19);
     assertThat(certificates.flaw(SELF)).get().asString().contains("allowed-subjects names");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"serverAuth, clientAuth", "clientAuth, serverAuth"})
+  void aCertificateForOneRoleMustBeIssuedAgain(String has, String lacks) throws Exception {
+    keytool("-genkeypair -alias ca -dname CN=ca -keyalg EC -ext bc:c");
+    keytool(
+        "-genkeypair -alias peer -dname CN=peer,O=Example -keyalg EC -signer ca -ext eku=" + has);
+    char[] password = PASSWORD.toCharArray();
+    KeyStore issued = KeyStore.getInstance(folder.resolve("issued.p12").toFile(), password);
+    KeyStore trusted = empty();
+    trusted.setCertificateEntry("ca", issued.getCertificate("ca"));
+    trusted.setCertificateEntry("former", certificateOf("former"));
+    save(trusted, "trust.p12");
+    issued.deleteEntry("ca");
+    save(issued, "key.p12");
+
+    assertThatThrownBy(() -> certificates.reload(SELF))
+        .hasMessageContaining("lacks " + lacks)
+        .hasMessageNotContaining("trusts-itself");
+    assertThat(certificates.waiting()).isEmpty();
+  }
+
+  private void keytool(String arguments) throws Exception {
+    List<String> command = new ArrayList<>(List.of(arguments.split(" ", -1)));
+    command.add(0, Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    command.addAll(List.of("-keystore", folder + "/issued.p12", "-storepass", PASSWORD));
+    Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(keytool.waitFor()).as(output).isZero();
+  }
+
+  /** Made by {@code openssl pkcs12 -export -nokeys -pbmac1_pbkdf2}. Java 26 can read it. */
+  @Test
+  void aStoreWithPbmac1IsNotCalledIncomplete() throws Exception {
+    try (InputStream store = getClass().getResourceAsStream("pbmac1.p12")) {
+      Files.copy(store, folder.resolve("key.p12"), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    assertThatThrownBy(() -> certificates.reload(SELF))
+        .message()
+        .containsAnyOf("without PBMAC1", "no private key");
+  }
+
+  @Test
+  void aKeyThatWasWithdrawnDuringItsTrialIsNotAdopted() throws Exception {
+    key("next");
+    assertThatThrownBy(() -> certificates.reload(SELF)).hasMessageContaining("does not accept");
+    PeerCertificates.Secured tried = certificates.waiting().orElseThrow();
+    key("expired");
+    assertThatThrownBy(() -> certificates.reload(SELF)).hasMessageContaining("expired at");
+
+    assertThat(certificates.waiting()).isEmpty();
+    assertThat(certificates.adopt(tried)).isFalse();
+  }
+
+  @Test
+  void aFailedAcceptPausesBeforeItIsRetried() throws Exception {
+    try (ServerSocket unbound = certificates.sockets().createServerSocket("")) {
+      long begun = System.nanoTime();
+      for (int attempt = 0; attempt < 20; attempt++) {
+        assertThatThrownBy(unbound::accept).isInstanceOf(IOException.class);
+      }
+      assertThat(System.nanoTime() - begun).isGreaterThan(15 * LastingSelector.PAUSE_NANOS);
+    }
   }
 
   private PeerCertificates opened(Map<PeerId, X500Principal> subjects, boolean trustsItself)

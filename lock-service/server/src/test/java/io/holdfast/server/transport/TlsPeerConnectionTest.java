@@ -20,7 +20,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 import org.jgroups.blocks.cs.TcpServer;
-import org.jgroups.stack.IpAddress;
 import org.jgroups.util.DefaultThreadFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -63,8 +62,10 @@ class TlsPeerConnectionTest {
     server.sendBufferSize(64 << 10);
     try (ServerSocket listening = certificates.sockets().createServerSocket("", 0, 1, LOOPBACK)) {
       int port = listening.getLocalPort();
+      PeerLink link = link(port);
       connection =
-          new TlsPeerConnection(new IpAddress(LOOPBACK, port), server, link(port), certificates);
+          new TlsPeerConnection(
+              new DialedAddress(link, LOOPBACK, port), server, link, certificates);
       FutureTask<Boolean> opened = inBackground(connection::open);
       receiver = (SSLSocket) listening.accept();
       receiver.setSoTimeout((int) Waits.TIMEOUT.toMillis());
