@@ -6,6 +6,7 @@ import io.holdfast.chaos.clients.Relay.Direction;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -39,7 +40,7 @@ final class NonceScenario {
     }
   }
 
-  static void requireRandom(String nonce, List<String> earlier) {
+  private static void requireRandom(String nonce, List<String> earlier) {
     require(
         nonce.length() >= LENGTH_MIN,
         "the nonce '%s' has fewer than %s characters: draw each nonce at random"
@@ -57,19 +58,19 @@ final class NonceScenario {
   }
 
   private static String nonceOf(Client client) throws InterruptedException {
-    StringBuffer sent = new StringBuffer();
+    List<String> sent = new CopyOnWriteArrayList<>();
     client
         .wire()
         .apply(
             (peer, direction, text) -> {
               if (direction == Direction.TO_PEER) {
-                sent.append(text);
+                sent.add(text);
               }
               return true;
             });
     // Whatever the result: with another client's nonce, it may be that client's.
     client.acquire(0).failure();
-    Matcher nonce = NONCE.matcher(sent.toString());
+    Matcher nonce = NONCE.matcher(String.join("", sent));
     if (!nonce.find()) {
       throw Violation.unlessSlow("the client opened no session with a nonce");
     }

@@ -33,7 +33,7 @@ class ApiConnectionTest {
 
   @Test
   void aSilentConnectionIsReplaced() throws Exception {
-    try (ServerSocket api = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket api = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       FutureTask<Boolean> serving =
           new FutureTask<>(
               () -> {
