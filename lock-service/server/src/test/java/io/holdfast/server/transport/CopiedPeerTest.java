@@ -81,9 +81,9 @@ class CopiedPeerTest {
     one.reach(copy);
 
     TestPeer original = start(2, HOME);
+    original.reach(one);
     awaitIgnoring(one, original, copy);
     one.reach(original);
-    original.reach(one);
   }
 
   private static Duplicate awaitIgnoring(TestPeer one, TestPeer original, TestPeer copy) {
