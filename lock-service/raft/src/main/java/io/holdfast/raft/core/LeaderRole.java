@@ -102,10 +102,6 @@ final class LeaderRole {
         trackers.put(member, newTracker(member, configuration.member(member).store(), nextIndex));
       }
     }
-    PeerId target = transfer.target();
-    if (target != null && !configuration.voters().contains(target)) {
-      transfer.abort();
-    }
   }
 
   private PeerTracker newTracker(PeerId peer, long store, long nextIndex) {

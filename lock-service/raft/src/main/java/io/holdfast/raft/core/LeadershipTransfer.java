@@ -50,7 +50,7 @@ final class LeadershipTransfer {
     }
   }
 
-  /** The target is no longer a voter, or has disconnected. */
+  /** The target has disconnected. */
   void abort() {
     target = null;
   }

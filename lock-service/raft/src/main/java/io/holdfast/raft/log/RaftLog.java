@@ -100,9 +100,6 @@ public final class RaftLog {
   public void compactTo(long newHeadIndex) {
     terms.compactTo(idAt(newHeadIndex).index());
     window.removeThrough(newHeadIndex);
-    if (window.count() == 0 && window.firstIndex() <= newHeadIndex) {
-      window.reset(newHeadIndex + 1);
-    }
   }
 
   /** Replaces everything by an empty log that starts after {@code head}. */

@@ -36,6 +36,12 @@ final class IdleMachine implements StateMachine<Long> {
 
   @Override
   public Restore beginRestore() {
-    throw new UnsupportedOperationException("no snapshot is restored here");
+    return new Restore() {
+      @Override
+      public void accept(byte[] chunk) {}
+
+      @Override
+      public void finish() {}
+    };
   }
 }

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftNodeTest {
   private static final PeerId SELF = new PeerId(1);
+  private static final EntryId FIRST = new EntryId(1, 1);
 
   @Test
   void tasksThatWereAcceptedRunAlthoughOneBeforeThemFailed() {
@@ -46,6 +47,69 @@ class RaftNodeTest {
     node.turn(1);
     assertThat(heard).containsExactly("degraded: broken", "ran");
     assertThat(node.status().degradedReason()).contains("broken");
+    node.close();
+  }
+
+  @Test
+  void onlyTheFirstFailureIsReported() {
+    List<String> heard = new ArrayList<>();
+    RaftNode<Long> node = node(heard);
+    node.start(0);
+    for (String reason : List.of("first", "second")) {
+      node.execute(
+          () -> {
+            throw new IllegalStateException(reason);
+          });
+    }
+    node.turn(1);
+    assertThat(heard).containsExactly("degraded: first");
+    node.close();
+  }
+
+  @Test
+  void aFailureInATurnsOwnWorkDegradesThePeer() {
+    List<String> heard = new ArrayList<>();
+    SilentTransport transport = new SilentTransport();
+    RaftNode<Long> node = node(heard, transport, 2);
+    node.start(0);
+    transport.broken = true;
+    for (long millis = 0; millis < 1_000; millis += 10) {
+      node.turn(millis * 1_000_000);
+    }
+    assertThat(heard).containsExactly("degraded: cannot send");
+    node.close();
+  }
+
+  @Test
+  void aClosedNodeRefusesReads() {
+    List<String> heard = new ArrayList<>();
+    RaftNode<Long> node = node(heard);
+    node.start(0);
+    node.close();
+    node.readIndex(
+        new ReadCallback() {
+          @Override
+          public void confirmed(long index) {
+            heard.add("confirmed");
+          }
+
+          @Override
+          public void failed(ProposalFailure why) {
+            heard.add(why.toString());
+          }
+        });
+    assertThat(heard).singleElement().asString().contains("peer-1 is closed");
+  }
+
+  @Test
+  void aMessageOfAnotherClusterChangesNothing() {
+    SilentTransport transport = new SilentTransport();
+    RaftNode<Long> node = member(transport);
+    node.start(0);
+    transport.deliver(new Sender(new PeerId(2), 1, 6, 0), new Heartbeat(9, 0, 0));
+    node.turn(1);
+    assertThat(node.core().currentTerm()).isEqualTo(1);
+    assertThat(node.core().leader()).isEmpty();
     node.close();
   }
 
@@ -104,25 +168,13 @@ class RaftNodeTest {
   @Test
   void aCandidateDropsTheConnectionToAPeerThatOnlySendsRequests() {
     SilentTransport transport = new SilentTransport();
-    Configuration voters = voters(3).withFounding(5);
-    EntryId first = new EntryId(1, 1);
-    RaftNode<Long> node =
-        node(
-            new ArrayList<>(),
-            transport,
-            voters,
-            new LogStorage.Recovered(
-                new HardState(1, null, 0),
-                EntryId.NONE,
-                List.of(Entry.configuration(first, voters)),
-                Optional.empty(),
-                Optional.empty()));
+    RaftNode<Long> node = member(transport);
     node.start(0);
     for (long millis = 0; millis < 10_000; millis += 10) {
       if (millis == 5_000) {
         transport.dropped.clear();
       }
-      transport.deliver(new Sender(new PeerId(2), 1, 5, 0), new PreVoteRequest(1, 1, first));
+      transport.deliver(new Sender(new PeerId(2), 1, 5, 0), new PreVoteRequest(1, 1, FIRST));
       transport.deliver(new Sender(new PeerId(3), 1, 5, 0), new PreVoteReply(1, 2, false));
       node.turn(millis * 1_000_000);
     }
@@ -191,6 +243,21 @@ class RaftNodeTest {
             HardState.INITIAL, EntryId.NONE, List.of(), Optional.empty(), predecessor));
   }
 
+  /** One of three members of the cluster that was founded as 5. */
+  private static RaftNode<Long> member(Transport transport) {
+    Configuration voters = voters(3).withFounding(5);
+    return node(
+        new ArrayList<>(),
+        transport,
+        voters,
+        new LogStorage.Recovered(
+            new HardState(1, null, 0),
+            EntryId.NONE,
+            List.of(Entry.configuration(FIRST, voters)),
+            Optional.empty(),
+            Optional.empty()));
+  }
+
   private static Configuration voters(int count) {
     return Configuration.ofVoters(
         IntStream.rangeClosed(1, count)
@@ -244,6 +311,7 @@ class RaftNodeTest {
   private static final class SilentTransport implements Transport {
     private @Nullable Listener listener;
     private long handshakeNanos;
+    private boolean broken;
     private final List<PeerId> dropped = new ArrayList<>();
 
     @Override
@@ -264,7 +332,11 @@ class RaftNodeTest {
     public void connect(Collection<Member> peers) {}
 
     @Override
-    public void send(Sender from, List<PeerId> receivers, Message message) {}
+    public void send(Sender from, List<PeerId> receivers, Message message) {
+      if (broken) {
+        throw new IllegalStateException("cannot send");
+      }
+    }
 
     @Override
     public void drop(PeerId peer) {

@@ -14,11 +14,16 @@ import io.holdfast.raft.core.Ready;
 import io.holdfast.raft.core.ReplicationLimits;
 import io.holdfast.raft.core.Role;
 import io.holdfast.raft.core.Timing;
+import io.holdfast.raft.membership.MembershipChange;
+import io.holdfast.raft.message.MatchResult;
 import io.holdfast.raft.message.Message;
+import io.holdfast.raft.message.Message.AppendEntriesReply;
 import io.holdfast.raft.message.Message.Heartbeat;
+import io.holdfast.raft.message.Message.HeartbeatReply;
 import io.holdfast.raft.message.Sender;
 import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.raft.spi.Transport;
+import io.holdfast.raft.tracker.PeerTracker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -52,7 +57,9 @@ class SnapshotSenderTest {
           Timing.DEFAULT);
 
   private void lead() {
-    for (long now = 0; core.role() != Role.LEADER; now += 10_000_000) {
+    for (long now = 0;
+        core.role() != Role.LEADER || core.commitIndex() < core.lastEntry().index();
+        now += 10_000_000) {
       core.observeTime(now);
       core.tick();
       Ready ready = core.takeReady();
@@ -81,6 +88,39 @@ class SnapshotSenderTest {
     sender.begin(new Ready.SnapshotNeed(OTHER, SNAPSHOT));
     sender.read(SNAPSHOT.id(), 0, new byte[3]);
     assertThat(sent).hasSize(1);
+  }
+
+  @Test
+  void anEmptySnapshotIsSentWithoutARead() {
+    lead();
+    SnapshotDescriptor nothing =
+        new SnapshotDescriptor.Draft(SNAPSHOT.last(), ALONE, EntryId.NONE).complete(0, 0);
+    sender.begin(new Ready.SnapshotNeed(OTHER, nothing));
+    assertThat(sent).singleElement().isInstanceOf(Message.InstallSnapshot.class);
+  }
+
+  @Test
+  void aSnapshotThatIsGoneIsReplacedAndOfferedOnlyAfterTheNextHeartbeat() {
+    lead();
+    core.applied(core.commitIndex());
+    core.proposeMembership(
+        new MembershipChange(
+            List.of(new MembershipChange.AddLearner(new Member(OTHER, "b:1", "b:2")))));
+    EntryId probed = new EntryId(core.currentTerm(), core.lastEntry().index() - 1);
+    SnapshotDescriptor stored =
+        new SnapshotDescriptor.Draft(probed, ALONE, EntryId.NONE).complete(3, 1);
+    core.snapshotTaken(stored, 0);
+    core.takeReady();
+    MatchResult nothing = new MatchResult.IndexNotMatched(0);
+    core.step(Sender.of(OTHER), new AppendEntriesReply(core.currentTerm(), probed, nothing, 0));
+    sender.begin(core.takeReady().snapshotsToSend().get(0));
+
+    sender.read(stored.id(), 0, null);
+
+    assertThat(core.trackers()).singleElement().matches(PeerTracker::needsNewerSnapshot);
+    assertThat(core.takeReady().snapshotsToSend()).isEmpty();
+    core.step(Sender.of(OTHER), new HeartbeatReply(core.currentTerm(), 0));
+    assertThat(core.takeReady().snapshotsToSend()).hasSize(1);
   }
 
   private final class Recording implements Transport {

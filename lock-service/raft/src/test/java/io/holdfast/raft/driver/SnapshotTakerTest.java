@@ -128,6 +128,7 @@ class SnapshotTakerTest {
     core.snapshotReceived(snapshot(5));
 
     assertThat(core.restorable()).contains(snapshot(7));
+    assertThat(core.commitIndex()).isEqualTo(Math.max(7, committed));
     core.snapshotRestored(snapshot(7));
     assertThat(core.appliedIndex()).isEqualTo(7);
     assertThat(core.lastEntry().index()).isEqualTo(9);
