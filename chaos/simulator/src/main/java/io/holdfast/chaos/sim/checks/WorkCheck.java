@@ -12,6 +12,7 @@ import io.holdfast.client.LeaseLostException;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,19 @@ public final class WorkCheck {
     work.validAtEnd = lease.isValid();
     work.heldAtEnd = holdOf(lease).end == null;
     cache.ended(work.use);
+  }
+
+  /**
+   * Whether deadlock detection knows whose hold the running work has. It does not if the request
+   * overtook a withdrawal of its thread, and so named no waiter.
+   */
+  public boolean hasKnownHolder(Work work) {
+    Stake hold = holdOf(Objects.requireNonNull(work.lease));
+    boolean known = hold.cached || hold.asked.actor() != null;
+    if (!known) {
+      world.coverage().exempt("deadlock: the outer request named no waiter");
+    }
+    return known;
   }
 
   private Stake holdOf(Lease lease) {

@@ -50,7 +50,7 @@ final class WorkFiber extends Fiber {
     private final int lock;
     private final boolean isNested;
 
-    /** The search for deadlocks may miss a hold that was asked for at an older level. */
+    /** The search for deadlocks may miss a hold of an older level, or without a waiter. */
     private final boolean isSearched;
 
     private final RandomGenerator random;
@@ -67,7 +67,10 @@ final class WorkFiber extends Fiber {
     private Call(int lock, @Nullable Call outer, RandomGenerator random, Runnable then) {
       this.lock = lock;
       this.isNested = outer != null;
-      this.isSearched = outer == null ? clients.detectsDeadlocks() : outer.isSearched;
+      this.isSearched =
+          outer == null
+              ? clients.detectsDeadlocks()
+              : outer.isSearched && checks.work().hasKnownHolder(outer.work);
       this.random = random;
       this.then = then;
       boolean shared = random.nextInt(8) == 0;
