@@ -13,20 +13,6 @@ import type { Sessions } from "./sessions.js";
 import type { Terms } from "./terms.js";
 import { backoff } from "./time.js";
 
-/** One listener serves all calls with a signal, because Node warns of a leak from the eleventh. */
-const aborts = new WeakMap<AbortSignal, Latch>();
-
-function latchOf(signal: AbortSignal): Latch {
-  const known = aborts.get(signal);
-  if (known) return known;
-  const latch = new Latch();
-  aborts.set(signal, latch);
-  addAbortListener(signal, () => {
-    latch.set();
-  });
-  return latch;
-}
-
 /** Acquires in as many sessions as it takes, until the wait ends, the caller aborts or the client closes. */
 export async function acquire<L>(
   sessions: Sessions,
@@ -42,7 +28,9 @@ export async function acquire<L>(
   requireWanted();
   // The service gets time to respond after a wait, and to elect a leader during a try.
   const limitMillis = Math.max(waitMillis + timeoutMillis / 10, timeoutMillis / 3);
-  const ends = signal ? [sessions.closed, latchOf(signal)] : [sessions.closed];
+  const aborted = new Latch();
+  const ends = [sessions.closed, aborted];
+  const listener = signal && addAbortListener(signal, aborted.set.bind(aborted));
   try {
     return await host.during(() =>
       within(limitMillis, ends, (stop) => retry(sessions, terms, take, stop)),
@@ -50,6 +38,8 @@ export async function acquire<L>(
   } catch (error) {
     requireWanted();
     throw error;
+  } finally {
+    listener?.[Symbol.dispose](); // Node keeps a signal of `AbortSignal.any` for as long as it has one.
   }
 }
 

@@ -85,8 +85,13 @@ test("malformed frames, resets and failing callbacks do not end the process", LI
   assert.equal(harms.length, 0);
 });
 
-test("many waits may share one signal without a warning", LIMIT, async (t) => {
-  const code = `const { signal } = new AbortController();
-    await Promise.all(Array.from({ length: 50 }, () => client.withLock("a", { signal }, () => {})));`;
-  assert.deepEqual(await (await FakePeer.start(t)).run(code), { status: 0, output: "" });
-});
+test(
+  "many waits may share one signal without a warning, and leave no listener",
+  LIMIT,
+  async (t) => {
+    const code = `const { signal } = new AbortController();
+    await Promise.all(Array.from({ length: 50 }, () => client.withLock("a", { signal }, () => {})));
+    console.log(process.getBuiltinModule("events").getEventListeners(signal, "abort"));`;
+    assert.deepEqual(await (await FakePeer.start(t)).run(code), { status: 0, output: "[]\n" });
+  },
+);
