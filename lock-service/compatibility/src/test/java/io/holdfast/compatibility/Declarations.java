@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 enum Declarations {
   PYTHON,
   GO,
+  NODE,
   DRIVER,
   SPRING,
   HELM;
@@ -36,6 +37,7 @@ enum Declarations {
     return switch (this) {
       case PYTHON -> python(service.resolve("clients/python/src"));
       case GO -> go(service.resolve("clients/go"));
+      case NODE -> node(service.resolve("clients/node/src"));
       case DRIVER -> driver(checkout);
       case SPRING -> spring(service.resolve("integrations/spring-boot-starter/target/classes"));
       case HELM -> helm(service.resolve("dist/chart"));
@@ -62,6 +64,15 @@ enum Declarations {
     for (String file : read(module, ".*(?<!_test)\\.go")) {
       GoApi.list(file, fact -> facts.add("go", fact));
     }
+    return facts;
+  }
+
+  private static Facts node(Path sources) throws IOException {
+    Facts facts = new Facts();
+    NodeApi.list(
+        Files.readString(sources.resolve("index.ts")),
+        String.join("\n", read(sources, ".*\\.ts")),
+        fact -> facts.add("node", fact));
     return facts;
   }
 

@@ -20,7 +20,9 @@ class DeclarationsTest {
         Release.all().stream()
             .filter(it -> Files.exists(it.file(kind.recording() + ".txt")))
             .toList();
-    assertThat(recorded).as("releases with a recording").isNotEmpty();
+    if (kind != Declarations.NODE) { // The first release with that client records it.
+      assertThat(recorded).as("releases with a recording").isNotEmpty();
+    }
     Facts today = kind.of(Release.CHECKOUT);
     for (Release release : recorded) {
       release.assertHolds(kind.recording(), today);
@@ -42,6 +44,19 @@ class DeclarationsTest {
                 ) (err error) {
                 }"""))
         .containsAll(before);
+  }
+
+  @Test
+  void theNodeClientDeclaresItsExportsAndNothingPrivate() throws Exception {
+    assertThat(Declarations.NODE.of(Release.CHECKOUT).all())
+        .contains(
+            "node: BusyError extends RefusedError",
+            "node: Client has acquire(: string, : LockOptions = {}): Promise<Lease>",
+            "node: Client has once<T>(: string, : JobOptions, : (: JobLease) => T): Promise<JobResult<Awaited<T>>>",
+            "node: JobResult has \"superseded\"",
+            "node: Lease has readonly token: number",
+            "node: WaitOptions has waitMillis?: number | undefined")
+        .noneMatch(fact -> fact.contains("#") || fact.contains("SessionEnded"));
   }
 
   private static List<String> go(String source) {
