@@ -121,3 +121,9 @@ class Host(Row):
         for line in self._process.stdout:
             key, *words = line.split()
             self._answers[key].put(words)
+
+
+class OrderedHost(Host):
+    """Its client detects no deadlock, so its callers keep to one order in every round."""
+
+    nests = False

@@ -24,7 +24,7 @@ from typing import Any, TypeVar
 
 from cluster import WAIT_SECONDS, Cluster, Processes, ask, until
 from commands import Command, Process
-from row import Call, Host, Row
+from row import Call, Host, OrderedHost, Row
 
 HERE = Path(__file__).resolve().parent
 R = TypeVar("R", bound=Row)
@@ -47,10 +47,12 @@ def rows_of(cluster: Cluster) -> dict[str, Callable[[str], Row]]:
     options = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m", "-cp", class_path]
     java = host("java", *options, "io.holdfast.cancellations.Host")
     python = host(sys.executable, str(HERE / "python_host.py"))
+    node = ["node", str(cluster.processes.directory / "node/tools/hosts/cancellations.mts")]
     return {
         **dict.fromkeys(["java-blocking", "java-future", "java-as-lock", "spring"], java),
         **dict.fromkeys(["python-threads", "python-asyncio"], python),
         "go": host(str(cluster.processes.directory / "go-host")),
+        "node": lambda name: OrderedHost(name, cluster, node),
         **dict.fromkeys(["lock", "once", "acquire"], lambda name: Command(name, cluster)),
     }
 
@@ -151,6 +153,8 @@ def each(rows: Sequence[R], stage: str, step: Callable[[R], object]) -> None:
 
 
 def compete(seed: str, ordered: bool, over: threading.Event, row: Row) -> None:
+    ordered |= isinstance(row, OrderedHost)
+
     def calls(caller: int) -> None:
         draw, made = random.Random(f"{seed} {row.name} {caller}"), 0
         while not over.is_set() or made < (CALLS_MAX if row.lacks(ordered) else row.calls_min):

@@ -20,7 +20,8 @@ it ends its job in the usual orderly way of its language, and exits. Its input:
   attempt never ends, and in the mode `die` it is killed or throws. The host then prints the outcome
   and the period: `succeeded` if that is recorded, `failed`, `done`, `superseded`, `running`, or
   `error` with a message.
-- `keep`: it tries another lock with a keep-for of one hour, and prints `kept` or `busy`.
+- `keep`: it tries another lock with a keep-for of one hour, and prints `kept` or `busy`, or
+  `unsupported` if its client has no keep-for.
 """
 
 import random
@@ -40,6 +41,7 @@ PERIODS = 50
 ALL_PERIODS = PERIODS + len(DISRUPTIONS)
 LATE_MAX = 0.9
 PERIOD_SECONDS = 0.6
+KEEPS = ("kept", "busy", "unsupported")
 
 # The leader is killed as soon as the job of that way and period runs.
 LEADER_KILLS = {("java", 4), ("command", 20), ("go", 38), ("host", 4), ("host", 20)}
@@ -95,10 +97,10 @@ class KilledWay(Way):
         self.await_hosts()
 
     def try_kept_lock(self, host: int) -> str:
-        before = len(self.seen("kept", "busy"))
+        before = len(self.seen(*KEEPS))
         self.tell(host, "keep")
-        self.wait("the kept lock", lambda: len(self.seen("kept", "busy")) > before)
-        return self.seen("kept", "busy")[-1].words[0]
+        self.wait("the kept lock", lambda: len(self.seen(*KEEPS)) > before)
+        return self.seen(*KEEPS)[-1].words[0]
 
     def run(self) -> None:
         self.await_hosts()
@@ -130,8 +132,8 @@ class KilledWay(Way):
             if got != answer:
                 found.append(f"a very late start of period {period} was {got}, not {answer}")
         self.try_kept_lock(1)
-        keeps = [it.words[0] for it in self.seen("kept", "busy")]
-        if keeps != ["kept", "busy"]:
+        keeps = [it.words[0] for it in self.seen(*KEEPS)]
+        if keeps not in (["kept", "busy"], ["unsupported"] * 2):
             found.append(f"two tries of a lock with keep-for were {keeps}")
         return [f"{self.name}: {it}" for it in found]
 
@@ -151,6 +153,7 @@ def programs(directory: Path) -> dict[str, list[str]]:
         "python": [sys.executable, str(HERE / "host.py")],
         "go": [str(directory / "go-host")],
         "http": [sys.executable, str(HERE / "http_host.py")],
+        "node": ["node", str(directory / "node/tools/hosts/periods.mts"), "node"],
     }
 
 

@@ -36,7 +36,9 @@ class Host(NamedTuple):
 
 
 def hosts(directory: Path) -> list[Host]:
-    for page, source in ("client.md", "src/**/JavaHost.java"), ("go.md", "go/main.go"):
+    node = "node/tools/hosts/updates.mts"
+    sources = {"client.md": "src/**/JavaHost.java", "go.md": "go/main.go", "node.md": f"../{node}"}
+    for page, source in sources.items():
         compiled = next(HERE.glob(source)).read_text()
         if "".join(recipe(page).split()) not in "".join(compiled.split()):
             sys.exit(f"updates: copy the recipe of docs/{page} into {source}")
@@ -55,6 +57,7 @@ def hosts(directory: Path) -> list[Host]:
         # The burst exceeds its 40 threads as well as its connections.
         Host("FastAPI", 40, [*uvicorn, "--port={port}", "fastapi_host:app"]),
         Host("Go", 10, [str(directory / "go-host"), "{port}"]),
+        Host("Express", 10, ["node", str(directory / node), "{port}"]),
     ]
 
 
