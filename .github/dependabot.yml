@@ -18,6 +18,20 @@ updates:
       # Later versions do not run on JDK 17.
       - dependency-name: com.google.errorprone:error_prone_core
         versions: [">= 2.43"]
+  - package-ecosystem: npm
+    directory: /lock-service/clients/node
+    schedule:
+      interval: weekly
+    groups:
+      tools:
+        patterns: ["*"]
+    ignore:
+      # The types are those of the oldest Node.js that the client supports.
+      - dependency-name: "@types/node"
+        update-types: [version-update:semver-major]
+      # typescript-eslint does not support later versions.
+      - dependency-name: typescript
+        versions: [">= 6.1"]
   - package-ecosystem: github-actions
     directory: /
     schedule:
