@@ -30,6 +30,7 @@ jobs:
           - checker
           - compatibility
           - clients
+          - node
           - integrations
           - core
           - newest-jdk

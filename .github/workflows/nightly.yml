@@ -99,6 +99,7 @@ jobs:
           - nightly-elections
           - nightly-updates
           - nightly-cancellations
+          - nightly-node
           - nightly-machines
           - nightly-fault-defects
           - nightly-plain-defects

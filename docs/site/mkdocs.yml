@@ -71,6 +71,7 @@ nav:
           - client.md
           - python.md
           - go.md
+          - node.md
           - clients.md
           - generated/cli.md
           - http-api.md
