@@ -9,6 +9,7 @@ import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.locks.LockName;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.Random;
+import java.util.function.LongSupplier;
 
 /**
  * Stops a peer in the steps that a server takes on SIGTERM, and starts it again. A request that the
@@ -26,9 +27,12 @@ final class GracefulStop {
   private final Cluster cluster;
   private final ServicePeer peer;
   private final int life;
-  private final long downNanos;
+  private final LongSupplier downNanos;
 
-  GracefulStop(SimWorld world, Cluster cluster, ServicePeer peer, long downNanos) {
+  /**
+   * @param downNanos how long the peer stays down; called at its exit, which a pause can delay
+   */
+  GracefulStop(SimWorld world, Cluster cluster, ServicePeer peer, LongSupplier downNanos) {
     this.world = world;
     this.cluster = cluster;
     this.peer = peer;
@@ -83,7 +87,7 @@ final class GracefulStop {
         EXIT_NANOS,
         () -> {
           cluster.crash(peer);
-          cluster.later(downNanos, () -> cluster.restart(peer));
+          cluster.later(downNanos.getAsLong(), () -> cluster.restart(peer));
         });
   }
 

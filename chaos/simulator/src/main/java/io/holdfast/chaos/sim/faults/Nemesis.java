@@ -155,7 +155,8 @@ public final class Nemesis {
       case AT_SNAPSHOT -> aimed.atSnapshot(choices, lastsNanos);
       case LOST_PROMISE -> aimed.losePromise(choices, lastsNanos);
       case DEPOSED_LEADER -> aimed.depose(choices, lastsNanos);
-      case SIGTERM -> new GracefulStop(world, cluster, target(choices), lastsNanos).begin(choices);
+      case SIGTERM ->
+          new GracefulStop(world, cluster, target(choices), () -> lastsNanos).begin(choices);
       case CLIENT_CLOSE -> clients.close(choices, lastsNanos);
       case CLIENT_SUSPEND -> clients.suspend(choices, lastsNanos);
       case LONG_LIFE -> {

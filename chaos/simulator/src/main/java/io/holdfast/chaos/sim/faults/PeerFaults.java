@@ -48,9 +48,13 @@ public final class PeerFaults {
   private Runnable strike(
       Failover.Outage outage, ServicePeer victim, long lastsNanos, Random choices) {
     List<ServicePeer> others = others(victim);
+    long endNanos = world.now() + lastsNanos;
     return switch (outage) {
       case KILL -> () -> cluster.crash(victim);
-      case SIGTERM -> () -> new GracefulStop(world, cluster, victim, lastsNanos).begin(choices);
+      case SIGTERM ->
+          () ->
+              new GracefulStop(world, cluster, victim, () -> Math.max(0, endNanos - world.now()))
+                  .begin(choices);
       case PAUSE -> () -> victim.pauseUntil(world.now() + lastsNanos);
       case CUT_FROM_PEERS -> () -> cluster.cutOff(victim);
       case CUT_FROM_PEERS_AND_CLIENTS -> () -> isolate(victim);
