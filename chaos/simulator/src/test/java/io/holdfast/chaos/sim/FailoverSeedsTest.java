@@ -14,7 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class FailoverSeedsTest {
-  private static final int NIGHTLY_SEEDS = 1_000;
 
   @ParameterizedTest
   @CsvSource({"KILL, 0", "SIGTERM, 42", "PAUSE, 7", "PARTITION, 13", "ONEWAY, 27", "DISK_HANG, 8"})
@@ -67,16 +66,7 @@ class FailoverSeedsTest {
   @Tag("slow")
   @Tag("nightly")
   void noSeedFindsAnythingAndTogetherTheyMeetEveryOutage() {
-    Coverage coverage = new Coverage();
-    int jobs = Runtime.getRuntime().availableProcessors();
-    try (Seeds<SimOutcome> seeds =
-        new Seeds<>(1, NIGHTLY_SEEDS, jobs, it -> SimAttack.FAILOVER.run(it, SimOptions.DRAWN))) {
-      while (seeds.hasNext()) {
-        SimOutcome outcome = seeds.next();
-        assertClean(outcome);
-        coverage.add(outcome.coverage());
-      }
-    }
+    Coverage coverage = NightlySeeds.run(SimAttack.FAILOVER, FailoverSeedsTest::assertClean);
     for (Failover.Outage outage : Failover.Outage.values()) {
       String title = Failover.title(outage);
       assertThat(coverage.marks())

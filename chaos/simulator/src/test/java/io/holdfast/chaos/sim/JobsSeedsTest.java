@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JobsSeedsTest {
-  private static final int NIGHTLY_SEEDS = 1_000;
   private static final int SEEDS_MAX = 40;
 
   @Test
@@ -38,14 +37,7 @@ class JobsSeedsTest {
   @Tag("slow")
   @Tag("nightly")
   void noSeedFindsAnythingAndTogetherTheyReachEveryState() {
-    Coverage coverage = new Coverage();
-    int jobs = Runtime.getRuntime().availableProcessors();
-    try (Seeds<SimOutcome> seeds =
-        new Seeds<>(1, NIGHTLY_SEEDS, jobs, it -> SimAttack.JOBS.run(it, SimOptions.DRAWN))) {
-      while (seeds.hasNext()) {
-        coverage.add(clean(seeds.next()));
-      }
-    }
+    Coverage coverage = NightlySeeds.run(SimAttack.JOBS, it -> {});
     assertThat(coverage.marks())
         .containsKeys(
             "jobs: bad period before the recent ones",
@@ -90,6 +82,12 @@ class JobsSeedsTest {
   @Tag("slow")
   void aRunThatEndsAtItsMaximumHoldTimeIsNotLostWhenItsClientClosesDuringAFailover() {
     clean(SimAttack.JOBS.run(322, SimOptions.DRAWN));
+  }
+
+  @Test
+  @Tag("slow")
+  void aPeerWhoseStopAPauseDelaysIsBackWhenTheFaultsEnd() {
+    clean(SimAttack.JOBS.run(77_000_919, SimOptions.DRAWN));
   }
 
   private static Coverage clean(SimOutcome outcome) {

@@ -17,26 +17,27 @@ class LinksSeedsTest {
 
   @Test
   void theFirstSeedsFindNothing() {
-    assertCleanUpTo(10);
-  }
-
-  @Test
-  @Tag("nightly")
-  void noSeedFindsAnything() {
-    assertCleanUpTo(1_000);
-  }
-
-  private static void assertCleanUpTo(long lastSeed) {
     Coverage coverage = new Coverage();
-    for (long seed = 1; seed <= lastSeed; seed++) {
+    for (long seed = 1; seed <= 10; seed++) {
       SimOutcome outcome = SimAttack.LINKS.run(seed, SimOptions.DRAWN);
       assertThat(outcome.violation())
           .as("%s --attacks links", SimFailure.replay(seed, outcome.options()))
           .isNull();
       coverage.add(outcome.coverage());
     }
+    assertEveryKindOfRun(coverage);
+  }
+
+  @Test
+  @Tag("nightly")
+  void noSeedFindsAnything() {
+    assertEveryKindOfRun(NightlySeeds.run(SimAttack.LINKS, it -> {}));
+  }
+
+  private static void assertEveryKindOfRun(Coverage coverage) {
     assertThat(coverage.marks())
         .containsKeys(
+            "majority: uplink narrower than a lasting load",
             "slow link: snapshot",
             "slow link: log",
             "slow link: interrupted",

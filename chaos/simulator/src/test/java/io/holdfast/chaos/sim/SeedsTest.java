@@ -5,38 +5,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.raft.sim.Coverage;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A fixed number of seeds. {@code -Dholdfast.simulate.seeds=10000} makes the nightly test run more.
- */
 class SeedsTest {
-  private static final int SEEDS = Integer.getInteger("holdfast.simulate.seeds", 1_000);
-  private static final long FIRST_SEED = Long.getLong("holdfast.simulate.firstSeed", 1);
-
-  private static List<String> lines(String resource) throws IOException {
-    try (InputStream file = SeedsTest.class.getResourceAsStream(resource)) {
-      return new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.startsWith("#") && !line.isBlank())
-          .toList();
-    }
-  }
-
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void anEarlySeedFindsNothing(long seed) {
     assertClean(SimRun.run(seed, SimOptions.DRAWN));
+  }
+
+  @Test
+  void anExemptionThatAppliesTooOftenIsNamed() {
+    Coverage coverage = new Coverage();
+    for (int times = 0; times <= NightlySeeds.SEEDS / 100; times++) {
+      assertThat(NightlySeeds.aboveTheirCeilings(SimAttack.SIMULATION, coverage)).isEmpty();
+      coverage.exempt("progress: a new excuse");
+    }
+    assertThat(NightlySeeds.aboveTheirCeilings(SimAttack.SIMULATION, coverage))
+        .singleElement()
+        .asString()
+        .startsWith("progress: a new excuse");
   }
 
   /** Its sessions retain four responses, and a client resends six requests. */
@@ -108,6 +102,17 @@ class SeedsTest {
     assertClean(SimRun.run(60_425, SimOptions.DRAWN));
   }
 
+  /** Behind a backlog of seconds, two threads ask again while their withdrawals are in flight. */
+  @Test
+  @Tag("slow")
+  void aWaitInsideAHoldWithoutAWaiterHasALimit() {
+    SimOutcome outcome = SimRun.run(77_000_192, SimOptions.DRAWN);
+
+    assertClean(outcome);
+    assertThat(outcome.coverage().exemptions())
+        .containsKey("deadlock: the outer request named no waiter");
+  }
+
   /** One peer refuses hundreds of different requests during a long outage. */
   @Test
   @Tag("slow")
@@ -161,20 +166,11 @@ class SeedsTest {
   @Test
   @Tag("slow")
   @Tag("nightly")
-  void noSeedFindsAnythingAndTogetherTheyReachTheRarePaths() throws IOException {
-    Coverage coverage = new Coverage();
+  void noSeedFindsAnythingAndTogetherTheyReachTheRarePaths() {
     Coverage seedsByPath = new Coverage();
-    int jobs = Runtime.getRuntime().availableProcessors();
-    try (Seeds<SimOutcome> seeds =
-        new Seeds<>(
-            FIRST_SEED, FIRST_SEED + SEEDS - 1, jobs, it -> SimRun.run(it, SimOptions.DRAWN))) {
-      while (seeds.hasNext()) {
-        SimOutcome outcome = seeds.next();
-        assertClean(outcome);
-        coverage.add(outcome.coverage());
-        outcome.coverage().marks().keySet().forEach(seedsByPath::mark);
-      }
-    }
+    Coverage coverage =
+        NightlySeeds.run(
+            SimAttack.SIMULATION, it -> it.coverage().marks().keySet().forEach(seedsByPath::mark));
     assertThat(timersBelowTheirRates(seedsByPath)).isEmpty();
     // Too few drawn seeds have a large state to be sure that a peer loads one.
     SimOptions large =
@@ -356,12 +352,11 @@ class SeedsTest {
     assertThat(coverage.marks().keySet()).containsAll(paths);
   }
 
-  private static List<String> timersBelowTheirRates(Coverage seedsByPath) throws IOException {
+  private static List<String> timersBelowTheirRates(Coverage seedsByPath) {
     List<String> tooRare = new ArrayList<>();
-    for (String line : lines("/timer-rates.txt")) {
-      String[] columns = line.split("\\|", -1);
-      String path = columns[1].strip();
-      long needed = Long.parseLong(columns[0].strip()) * SEEDS / 1_000;
+    for (List<String> row : NightlySeeds.rows("/timer-rates.txt")) {
+      String path = row.get(1);
+      long needed = Long.parseLong(row.get(0)) * NightlySeeds.SEEDS / 1_000;
       long reached = seedsByPath.marks().getOrDefault(path, 0L);
       if (reached < needed) {
         tooRare.add("%s: %d seeds instead of %d".formatted(path, reached, needed));
