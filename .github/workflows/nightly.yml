@@ -125,6 +125,7 @@ jobs:
           - nightly-one-peer
           - nightly-jobs
           - nightly-link-seeds
+          - nightly-applications
           - nightly-hosts
           - nightly-jdk-21
           - nightly-jdk-25
@@ -180,6 +181,8 @@ jobs:
       fail-fast: false
       matrix:
         part:
+          - long-night
+          - long-planted
           - long-simulation
           - long-speed
           - long-conformance

@@ -53,7 +53,7 @@ class PartsTest {
     }
 
     List<String> selectors() {
-      List<String> words = List.of(command.split(" ", -1));
+      List<String> words = List.of(command.split(" && ", -1)[0].split(" ", -1));
       return command.startsWith("nightly_tests") ? words.subList(1, words.size()) : List.of();
     }
 

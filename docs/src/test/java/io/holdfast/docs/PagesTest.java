@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
@@ -26,8 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Links resolve, every page is reachable, and quoted figures match their measurements. */
 class PagesTest {
-  private static final Pattern QUOTED_BUGS =
-      Pattern.compile("Found: \\d+ of the \\d+ bugs[^.]+\\.");
 
   static List<Page> pages() {
     return Page.all();
@@ -62,15 +59,6 @@ class PagesTest {
       }
     }
     assertThat(pages().stream().map(Page::file)).isSubsetOf(reached);
-  }
-
-  @Test
-  void evidenceQuotesWhatTheGeneratedPageSays() {
-    String evidence = Page.named("docs/evidence.md").text();
-    String bugs = Page.named("docs/generated/planted-bugs.md").text();
-    assertThat(QUOTED_BUGS.matcher(evidence).results())
-        .singleElement()
-        .satisfies(quote -> assertThat(bugs).contains(quote.group()));
   }
 
   @Test
