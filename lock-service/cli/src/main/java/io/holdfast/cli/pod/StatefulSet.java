@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,10 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -87,10 +92,8 @@ public final class StatefulSet {
     Optional<SSLContext> trust = tls.map(Supplier::get);
     if (http == null || (trust.isPresent() && !trust.get().equals(http.sslContext()))) {
       // With HTTP/1.1, any I/O error or timeout closes the connection. With HTTP/2 a timeout
-      // cancels
-      // only its stream, and Linux keeps a silent connection for 13 minutes or more. A new client
-      // for
-      // each error would do too, but keeps its threads until it is collected.
+      // cancels only its stream, and Linux keeps a silent connection for 13 minutes or more.
+      // A new client for each error would do too, but keeps its threads until it is collected.
       HttpClient.Builder client =
           HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
       trust.ifPresent(client::sslContext);
@@ -204,12 +207,26 @@ public final class StatefulSet {
                 .header("content-type", type)
                 .method(method, BodyPublishers.ofString(HttpApi.text(json))));
     try {
-      return http().send(request.build(), BodyHandlers.ofString());
+      return send(request.build());
     } catch (SSLHandshakeException e) {
       throw new IOException(
           "the TLS handshake with %s failed: %s. The API server's certificate must name %s, and be signed by a CA in the service account's ca.crt"
               .formatted(server, e.getMessage(), server.getHost()),
           e);
+    }
+  }
+
+  /** A request's own timeout ends with the headers, and a connection can fall silent after them. */
+  private HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
+    Future<HttpResponse<String>> response = http().sendAsync(request, BodyHandlers.ofString());
+    try {
+      return response.get(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException silent) {
+      throw new HttpTimeoutException("the response to " + request.uri() + " timed out");
+    } catch (ExecutionException failed) {
+      throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed);
+    } finally {
+      response.cancel(true); // Closes the connection, unless the response is complete.
     }
   }
 

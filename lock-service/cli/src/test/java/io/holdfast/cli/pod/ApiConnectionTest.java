@@ -19,8 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pod replaces a connection to the API server that has failed it. */
 @Tag("slow")
@@ -31,8 +33,10 @@ class ApiConnectionTest {
 
   @TempDir private Path folder;
 
-  @Test
-  void aSilentConnectionIsReplaced() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"", "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{"})
+  @Timeout(60)
+  void aSilentConnectionIsReplaced(String sentBeforeSilence) throws Exception {
     try (ServerSocket api = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       FutureTask<Boolean> serving =
           new FutureTask<>(
@@ -42,6 +46,8 @@ class ApiConnectionTest {
                   if (head(first).contains("Upgrade: h2c")) {
                     write(first, SWITCH_TO_HTTP_2);
                   }
+                  write(first, sentBeforeSilence);
+                  assertThat(first.getInputStream().read()).as("the pod closes it").isEqualTo(-1);
                   try (Socket second = api.accept()) {
                     assertThat(head(second)).isNotEmpty();
                     write(second, "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
