@@ -90,10 +90,11 @@ class RotationTest {
     assertThat(folder.resolve("orders/client/ca.pem")).content().doesNotContain(formerCa);
 
     step(blocks.get(4));
-    assertThat(
-            status(1, Files.readString(folder.resolve("orders/client/application.next")).strip()))
-        .isEqualTo(200);
+    String nextToken = Files.readString(folder.resolve("orders/client/application.next")).strip();
+    assertThat(status(1, nextToken)).isEqualTo(200);
+    run(blocks.get(4)); // A repetition must not leave a valid token that no file holds.
     step(blocks.get(5));
+    assertThat(token()).isEqualTo(nextToken);
     run("holdfast-cluster --add orders " + hosts.get(2));
     install(3);
     start(3);
