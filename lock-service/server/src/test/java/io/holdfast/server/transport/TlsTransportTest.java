@@ -130,8 +130,8 @@ class TlsTransportTest {
     log.addAppender(listener);
     try (TestPeer one = start(1, "peer");
         TestPeer stranger = start(2, "stranger")) {
-      TestPeer.connect(one, stranger);
-      // Each peer logs one line in ten seconds, and its first may be about the other direction.
+      // Only one dials: a peer logs one line in ten seconds, which the other direction could take.
+      stranger.transport.connect(List.of(one.member(), stranger.member()));
       String refuser = "is 127.0.0.1:" + one.transport.port() + ")";
       await("the log names the peer that refused, and has another line")
           .until(
