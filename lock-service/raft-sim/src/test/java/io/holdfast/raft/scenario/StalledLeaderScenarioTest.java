@@ -68,6 +68,29 @@ class StalledLeaderScenarioTest {
     assertThat(newestTerm()).isEqualTo(term + 1);
   }
 
+  /** Each entry needs more than an election timeout on the link, and less than a stall. */
+  @ParameterizedTest
+  @ValueSource(longs = {64_000, 96_000})
+  void aLinkThatIsNarrowForEachEntryIsNotTakenForASlowDisk(long bitsPerSecond) {
+    limitUplink(leader, bitsPerSecond);
+    while (cluster.nowMillis() < 20_000 && newestTerm() == term) {
+      cluster.propose(leader, new byte[4_000]);
+      cluster.runMillis(1_000 * 8 * 4_000 / bitsPerSecond * 9 / 10);
+    }
+    assertThat(newestTerm()).isGreaterThan(term);
+  }
+
+  @Test
+  void aFollowerWithASlowDiskHelpsToReplaceASlowLeader() {
+    cluster.others(leader).get(0).health().syncMillis(310, 400);
+    limitUplink(leader, BITS_PER_SECOND);
+    for (int i = 0; i < 150; i++) {
+      cluster.propose(leader, new byte[4_000]);
+      cluster.runMillis(1);
+    }
+    awaitSuccessorOf(leader, 4_400);
+  }
+
   @Test
   void followersDoNotBlameTheLeaderForTheBacklogOfTheirOwnDisks() {
     cluster.others(leader).forEach(follower -> follower.health().syncMillis(1_500, 2_500));

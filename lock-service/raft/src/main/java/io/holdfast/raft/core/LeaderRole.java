@@ -351,6 +351,8 @@ final class LeaderRole {
       // A peer of the first release that lost its store. It is taken back once it runs this
       // program.
       tracker.pauseProbe();
+    } else if (reply.previous().equals(EntryId.NONE)) {
+      tracker.receivesFragments(); // No log refuses an append after index 0.
     } else if (tracker.isCurrentRefusal(reply.previous().index())) {
       tracker.refused(ConflictSearch.nextAfterRefusal(state.log(), reply.previous(), result));
     }

@@ -171,13 +171,15 @@ final class Replicator {
   /**
    * Sends a heartbeat to each of the peers; equal ones share one message. Behind a backlog, the
    * leader repeats the last commit index, so that each follower's {@link StallWatch} notices. A
-   * lower index would do that too, but would not expose a rolled-back disk.
+   * lower index would do that too, but would not expose a rolled-back disk. A follower whose own
+   * disk is slow is still confirmed: any leader would have that backlog, and such disks make
+   * elections fail.
    */
   void heartbeat(Collection<PeerTracker> trackers, long round) {
     boolean confirms = !state.stall.exceedsUsualLimit();
     List<Outbound> shared = new ArrayList<>(2);
     for (PeerTracker tracker : trackers) {
-      if (confirms) {
+      if (confirms || tracker.waitsForItsDisk(state.now())) {
         tracker.confirm(state.commitIndex());
       }
       long commit = tracker.confirmedCommit();

@@ -23,9 +23,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>A leader whose uplink is narrower than its writes paces its entries, and confirms each one
  * promptly, while the backlog grows in its own log. Only the leader sees that. So while its oldest
- * uncommitted entry has been durable for the same time, it confirms nothing new. Slow disks of the
- * followers cause such a backlog too, under any leader, and make elections fail. So a follower
- * whose own disk takes an election timeout starts its wait again.
+ * uncommitted entry has been durable for the same time, it confirms nothing new.
  *
  * <p>If all links are slow, every successor stalls too, and each election discards the entries in
  * transit. So once as many terms in a row have stalled as there are voters, a stall must last
@@ -130,9 +128,6 @@ final class StallWatch {
     followTerm();
     if (leads()) {
       confirm(state.commitIndex());
-    } else if (state.persist().oldestAgeNanos(state.now())
-        >= state.timing.electionTimeoutMinNanos()) {
-      waits.clear();
     }
     await(state.leader() == null ? 0 : Math.max(state.persist().durableIndex(), snapshotIndex));
     if (exceedsUsualLimit()) {

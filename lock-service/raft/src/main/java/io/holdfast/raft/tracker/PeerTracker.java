@@ -73,6 +73,7 @@ public final class PeerTracker {
   private long sentAllIndex = -1;
   private long sentAllNanos;
   private long askedNanos;
+  private long fragmentNanos;
 
   /**
    * @param store with which the peer speaks, as far as is known
@@ -86,6 +87,7 @@ public final class PeerTracker {
     this.nextIndex = nextIndex;
     this.lastHeardNanos = nowNanos;
     this.askedNanos = nowNanos;
+    this.fragmentNanos = nowNanos;
     this.repeatNotBeforeNanos = nowNanos;
     this.limits = limits;
     this.inflights = new SendWindow(limits.inflightBytesMax(), limits.electionTimeoutNanos());
@@ -439,6 +441,17 @@ public final class PeerTracker {
 
   public void toldCommit(long index) {
     toldCommit = Math.max(toldCommit, index);
+  }
+
+  /** The peer reports that a message is still arriving. */
+  public void receivesFragments() {
+    fragmentNanos = lastHeardNanos;
+  }
+
+  /** Whether an append has waited for an election timeout, and not because the link is narrow. */
+  public boolean waitsForItsDisk(long nowNanos) {
+    return Math.min(inflights.ageNanos(nowNanos), nowNanos - fragmentNanos)
+        >= limits.electionTimeoutNanos();
   }
 
   /** The commit index in the peer's heartbeats. It is never above what the peer acknowledged. */

@@ -68,9 +68,14 @@ public final class SendWindow {
     return 2 * Math.min(baseNanos, baseNanosMax) + slackNanos;
   }
 
+  /** How long the oldest message has been in flight; 0 if none is. */
+  long ageNanos(long nowNanos) {
+    return inflight.isEmpty() ? 0 : nowNanos - inflight.getFirst().nanos();
+  }
+
   /** By how much the oldest message has missed the target; not positive if it has not. */
   long overdueNanos(long nowNanos) {
-    return inflight.isEmpty() ? 0 : nowNanos - inflight.getFirst().nanos() - targetNanos();
+    return inflight.isEmpty() ? 0 : ageNanos(nowNanos) - targetNanos();
   }
 
   /** Records a message that ends at the index or offset {@code end}. */
