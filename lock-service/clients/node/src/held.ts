@@ -1,4 +1,4 @@
-import { LeaseLostError, messageOf, OutcomeUnknownError } from "./errors.js";
+import { LeaseLostError, type LossReason, messageOf, OutcomeUnknownError } from "./errors.js";
 import type { Outcome } from "./holds.js";
 import { waitFor } from "./latch.js";
 import type { JobLease, Lease } from "./lease.js";
@@ -26,10 +26,14 @@ export class Held implements Lease {
         for (const listener of this.#atRisk) session.host.background(listener);
       },
       onLost: (reason) => {
-        this.#lost ??= new LeaseLostError(lock, reason);
-        this.#controller?.abort(this.#lost);
+        this.#lose(reason);
       },
     });
+  }
+
+  #lose(reason: LossReason): void {
+    this.#lost ??= new LeaseLostError(this.lock, reason);
+    this.#controller?.abort(this.#lost);
   }
 
   get signal(): AbortSignal {
@@ -44,6 +48,8 @@ export class Held implements Lease {
 
   remainingMillis(): number {
     const left = this.#session.remainingMillis();
+    // The session reports its end to one lease after another, and a listener may use a later one.
+    if (this.#session.loss && !this.#ending) this.#lose(this.#session.loss);
     return (this.#lost ?? this.#ending) ? 0 : left;
   }
 
@@ -62,7 +68,7 @@ export class Held implements Lease {
 
   /** The first call decides the outcome. */
   end(outcome: Outcome | undefined): Promise<void> {
-    this.#session.remainingMillis(); // A loss during blocking work is found here.
+    this.remainingMillis(); // A loss during blocking work is found here.
     return (this.#ending ??= this.#end(outcome));
   }
 
@@ -72,6 +78,7 @@ export class Held implements Lease {
     const release = holds.release(this, this.#lost && outcome === "succeeded" ? "failed" : outcome);
     if (this.#lost) throw this.#lost;
     await waitFor(outcome === "succeeded" ? Infinity : timeoutMillis, release);
+    if (release.wasRevoked) throw new LeaseLostError(this.lock, "revoked");
     if (release.failure) throw release.failure;
     if (!release.isSet()) {
       throw new OutcomeUnknownError(
@@ -82,6 +89,8 @@ export class Held implements Lease {
 
   /** Calls `work`, and releases when it has settled. Its error takes precedence over a loss. */
   async run<T>(work: (lease: this) => T): Promise<Awaited<T>> {
+    // The work of another call can block between the grant and this. The release reports the loss.
+    if (!this.isValid()) await this.release();
     let value;
     try {
       value = await work(this);

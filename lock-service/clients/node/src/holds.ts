@@ -119,9 +119,7 @@ export class Holds {
       try {
         await this.#repeatRelease(grant, outcome);
       } catch (error) {
-        release.failure = release.wasRevoked
-          ? new LeaseLostError(grant.lock, "revoked")
-          : (error as Error);
+        release.failure = error as Error;
       }
       this.#releases.delete(key);
       unsettled.delete(release);
@@ -148,8 +146,10 @@ export class Holds {
       }
       session.ids.close(id);
       if (response?.ok) return;
-      uncertain ||= call.uncertain;
-      if (problem instanceof SessionEnded || response?.error === "not-holder") {
+      const isGone = response?.error === "not-holder";
+      // If an unanswered attempt with this id had released the hold, its response would be replayed.
+      uncertain ||= call.uncertain && !isGone;
+      if (isGone || problem instanceof SessionEnded) {
         // Only the service can say that the hold had ended before this release, and so before the work.
         const reason = session.loss ?? "revoked";
         if (!uncertain && (reason === "revoked" || reason === "session-ended"))

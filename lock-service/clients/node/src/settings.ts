@@ -21,6 +21,14 @@ export function settingsOf(options: ClientOptions): Settings {
   const { endpoints, owner = `node ${process.pid}@${hostname()}` } = options;
   const isList: boolean = Array.isArray(endpoints);
   check(isList && endpoints.length > 0, "endpoints", "a list of host:port", endpoints);
+  for (const name of ["onWarning", "onSessionLost"] as const) {
+    check(
+      ["function", "undefined"].includes(typeof options[name]),
+      name,
+      "a function",
+      options[name],
+    );
+  }
   checkText("owner", owner, OWNER_BYTES_MAX);
   return {
     endpoints: endpoints.map((endpoint) => {

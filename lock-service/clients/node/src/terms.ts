@@ -95,9 +95,7 @@ export function jobTerms(lock: string, options: JobOptions): Terms {
     maxAttempts,
     period: instant("period", period),
     at: instant("at", options.at ?? (period === undefined ? new Date() : undefined)),
-    retryDelayMillis: retryDelayMillis
-      ? millis("retryDelayMillis", retryDelayMillis, 0, DAY_MILLIS)
-      : undefined,
+    retryDelayMillis: millis("retryDelayMillis", retryDelayMillis ?? 0, 0, DAY_MILLIS) || undefined,
   });
   const grace =
     lateAfterMillis === undefined

@@ -40,6 +40,34 @@ test("work that blocks beyond the TTL is not renewed for, and reports no success
   assert.deepEqual(peer.all("release"), []);
 });
 
+test("work does not begin if other work has blocked beyond its lease", async (t) => {
+  const peer = await FakePeer.start(t);
+  const client = peer.client({ ttlMillis: HOUR });
+  peer.script = ({ op }) => (op === "acquire" ? null : undefined);
+  let begun = 0;
+  const work = (): void => {
+    begun++;
+    moveWallClock(t, HOUR);
+  };
+  const calls = ["a", "b"].map((it) => assert.rejects(client.withLock(it, work), LeaseLostError));
+  await peer.received("acquire", 2);
+  peer.send(peer.all("acquire").map(({ id }) => ({ id, ok: true, result: "granted", token: 7 })));
+  await Promise.all(calls);
+  assert.equal(begun, 1);
+});
+
+test("a lease that is released on the loss of another is lost too", async (t) => {
+  const client = (await FakePeer.start(t)).client({ ttlMillis: HOUR });
+  const outer = await client.acquire("a");
+  await assert.rejects(
+    client.withLock("b", (inner) => {
+      outer.signal.onabort = () => inner.release().catch(() => undefined);
+      moveWallClock(t, HOUR);
+    }),
+    LeaseLostError,
+  );
+});
+
 test("a response that arrived during a stall is read before its timeout", async (t) => {
   const peer = await FakePeer.start(t);
   const client = peer.client({ timeoutMillis: 3000 });

@@ -65,6 +65,7 @@ test("bad arguments are refused by name, and nothing is sent", async (t) => {
   const jobs: [JobOptions, RegExp][] = [
     [{ cron: "0 0 3 * * *" }, /six fields.*seconds/],
     [{}, /exactly one of/],
+    [{ every: "1h", retryDelayMillis: NaN }, /retryDelayMillis must be/],
     [{ every: "1h", at: new Date(NaN) }, /at must be a valid Date/],
   ];
   for (const [options, message] of jobs)
@@ -74,6 +75,7 @@ test("bad arguments are refused by name, and nothing is sent", async (t) => {
     );
   await assert.rejects(client.acquire("\ud800"), /UTF-8/);
   await assert.rejects(client.withLock("a", {} as () => void), /must be a function/);
+  assert.throws(() => peer.client({ onWarning: console as never }), /onWarning must be a function/);
   assert.deepEqual(peer.requests, []);
 });
 
@@ -122,7 +124,6 @@ test("work fails if its hold is reported as revoked while its release is unanswe
   const peer = await FakePeer.start(t);
   peer.script = ({ op, session, lock, token }) => {
     if (op !== "release") return undefined;
-    if (peer.all(op).length > 1) return failure("not-holder");
     peer.send({ event: "revoked", session, lock, token });
     return null;
   };
@@ -130,6 +131,28 @@ test("work fails if its hold is reported as revoked while its release is unanswe
     peer.client({ timeoutMillis: 2000 }).withLock("a", () => 1),
     { reason: "revoked" },
   );
+});
+
+test("work fails if a repeated release finds its hold gone", async (t) => {
+  const peer = await FakePeer.start(t);
+  peer.script = ({ op }) => {
+    if (op !== "release") return undefined;
+    if (peer.all(op).length > 1) return failure("not-holder");
+    for (const socket of peer.sockets) socket.destroy();
+    return null;
+  };
+  await assert.rejects(
+    peer.client().withLock("a", () => 1),
+    { reason: "revoked" },
+  );
+});
+
+test("work succeeds if a release with an earlier id may have ended its hold", async (t) => {
+  const peer = await FakePeer.start(t);
+  const responses = [{ ...failure("request-too-old"), definite: false }, failure("not-holder")];
+  peer.script = ({ op }) => (op === "release" ? responses.shift() : undefined);
+  assert.equal(await peer.client().withLock("a", () => 4), 4);
+  assert.deepEqual(responses, []);
 });
 
 test("work that has ended under its lease succeeds, although the session then expires", async (t) => {
