@@ -1,4 +1,4 @@
-import { messageOf } from "./errors.js";
+import { inspect } from "node:util";
 
 /**
  * The client's relation to its process. No socket or timer of the client keeps the process alive,
@@ -45,7 +45,8 @@ export class Host {
     Promise.resolve()
       .then(task)
       .catch((error: unknown) => {
-        this.warn(`a callback or background task failed: ${messageOf(error)}`);
-      });
+        this.warn(`a callback or background task failed: ${inspect(error)}`);
+      })
+      .catch(() => undefined); // Even describing what the application has thrown can fail.
   }
 }

@@ -78,7 +78,7 @@ test("malformed frames, resets and failing callbacks do not end the process", LI
   const options = `{ ttlMillis: 3000, onWarning() { throw 1; }, async onSessionLost() { throw Object.create(null); } }`;
   const code = `const signals = () => process.eventNames().filter((it) => /^SIG|^un/.test(String(it)));
     const lease = await client.acquire("a");
-    lease.onAtRisk(async () => { throw new Error(); });
+    lease.onAtRisk(async () => { throw Object.assign(new Error(), { message: { status: 500 } }); });
     await new Promise((resolve) => (lease.signal.onabort = resolve));
     console.log(lease.signal.reason.reason, signals());`;
   assert.deepEqual(await peer.run(code, options), { status: 0, output: "expired []\n" });
