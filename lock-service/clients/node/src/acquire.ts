@@ -52,7 +52,9 @@ async function retry<L>(
   const { host, peers } = sessions.context;
   // Whether an earlier request of this call may have had the lock.
   let uncertain = false;
-  for (let failures = 0; ;) {
+  for (let failures = 0, round = 0; ; round++) {
+    // Each round can open a session, which the service must write to its log.
+    if (round > 1) await waitFor(backoff(20, round - 2, 320), stop);
     try {
       const answer = await new Acquisition(await sessions.live(stop), terms).run(stop, take);
       if (answer) return answer;

@@ -12,6 +12,8 @@ const STEP_MILLIS = 25;
 const PROBE_INTERVAL_MILLIS = 125;
 /** For how long a peer that has sent `goingAway` is avoided. */
 const LEAVING_MILLIS = 5000;
+/** An overloaded peer can serve the first request of every connection, and then close it. */
+const REDIAL_MILLIS = 100;
 const CANDIDATES_MAX = 16;
 /** A client with fewer served requests may be short-lived, so the leader is not worth a connection. */
 const WARM_REQUESTS = 16;
@@ -271,7 +273,8 @@ export class Peers implements ConnectionListener {
     if (line.refusedAt !== Infinity) this.addresses.note(line.address, undefined);
     line.refusedAt = Infinity;
     if (line !== this.#used || this.#isSearching()) return;
-    this.#dials = this.#retryAt = this.#hedgeAt = 0;
+    this.#dials = this.#hedgeAt = 0;
+    this.#retryAt = line.dialedAt + REDIAL_MILLIS;
     if (++line.servedUnderLeader === WARM_REQUESTS && line.otherLeader)
       this.#dial(line.otherLeader);
   }

@@ -58,3 +58,18 @@ test("a busy client moves to the leader", LIMIT, async (t) => {
   while (second.all("acquire").length === 0) await client.withLock("a", () => undefined);
   assert.ok(first.all("acquire").length > 1);
 });
+
+test("a client pauses if every connection or every session ends at once", LIMIT, async (t) => {
+  for (const opening of ["hello", "openSession"]) {
+    const peer = await FakePeer.start(t);
+    const began = performance.now();
+    peer.script = ({ op }) => {
+      if (op !== "acquire" || peer.all(opening).length > 8) return undefined;
+      if (opening === "openSession") return failure("session-expired");
+      for (const socket of peer.sockets) socket.end();
+      return null;
+    };
+    await peer.client().acquire("a");
+    assert.ok(performance.now() - began >= 500, opening);
+  }
+});
