@@ -113,6 +113,12 @@ class SeedsTest {
         .containsKey("deadlock: the outer request named no waiter");
   }
 
+  @Test
+  @Tag("slow")
+  void aWaitBehindAWithdrawalMissesARefusalOfItsCredentials() {
+    assertClean(SimRun.run(88_000_154, SimOptions.DRAWN));
+  }
+
   /** One peer refuses hundreds of different requests during a long outage. */
   @Test
   @Tag("slow")

@@ -86,9 +86,23 @@ public final class ProgressCheck implements ClientNetwork.Tap {
 
   /** A call that has the whole request timeout has ended. */
   public void ended(ClientHost host, String call, long beganNanos, @Nullable Throwable failure) {
+    ended(host, call, beganNanos, beganNanos, failure);
+  }
+
+  /**
+   * An unbounded wait of a named waiter has ended. The client may have held it back behind a
+   * withdrawal, for a third of the request timeout, and meanwhile it meets no refusal.
+   */
+  public void waited(ClientHost host, long beganNanos, @Nullable Throwable failure) {
+    long sentNanos = beganNanos + settings.requestTimeoutMillis() * 1_000_000 / 3;
+    ended(host, "unbounded wait", beganNanos, sentNanos, failure);
+  }
+
+  private void ended(
+      ClientHost host, String call, long beganNanos, long sentNanos, @Nullable Throwable failure) {
     if (failure instanceof AccessDeniedException) {
       world.coverage().mark("client: credentials refused");
-    } else if (beganNanos < trafficOf(host).deniedNanos
+    } else if (sentNanos < trafficOf(host).deniedNanos
         && (failure == null || failure instanceof UnavailableException)) {
       world.violate(
           "progress", "the %s of %s ignores refused credentials".formatted(call, host.name()));

@@ -117,7 +117,7 @@ final class WorkFiber extends Fiber {
         if (failure == null && use.terms.cached()) {
           world.coverage().exempt("progress: wait that a cached hold may have served");
         } else {
-          checks.progress().ended(host, "unbounded wait", beganNanos, failure);
+          checks.progress().waited(host, beganNanos, failure);
         }
       }
       waiting = false;
