@@ -1,12 +1,14 @@
 import { messageOf, RefusedError } from "./errors.js";
 
 const MEMBERS_MAX = 64;
+const WARNING_INTERVAL_MILLIS = 60_000;
 
 /** The configured addresses and those of the members, whose turn it is, and why each has failed. */
 export class Addresses {
   readonly #configured: readonly string[];
   readonly #troubles = new Map<string, unknown>();
   readonly #turns = new Map<string, number>();
+  readonly #warnedAt = new Map<string, number>();
   #members: readonly string[] = [];
   /** The address that was used longest ago is first. */
   #queue: string[];
@@ -36,7 +38,7 @@ export class Addresses {
       this.isConfigured(address) || this.isMember(address);
     const fresh = new Set(this.#members.filter((address) => !this.#queue.includes(address)));
     this.#queue = [...fresh, ...this.#queue.filter(isKnown)];
-    for (const map of [this.#troubles, this.#turns]) {
+    for (const map of [this.#troubles, this.#turns, this.#warnedAt]) {
       for (const address of map.keys()) if (!isKnown(address)) map.delete(address);
     }
   }
@@ -67,6 +69,14 @@ export class Addresses {
   note(address: string, cause: unknown): void {
     if (cause === undefined) this.#troubles.delete(address);
     else this.#troubles.set(address, cause);
+  }
+
+  /** Returns true at most once a minute for each address. */
+  takeWarning(address: string): boolean {
+    const now = performance.now();
+    if (now < (this.#warnedAt.get(address) ?? -Infinity) + WARNING_INTERVAL_MILLIS) return false;
+    this.#warnedAt.set(address, now);
+    return true;
   }
 
   /** Whether a certificate was refused, by either side, at every configured address. */

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import type { Credentials } from "./credentials.js";
 import { dial, upgrade } from "./dial.js";
-import { RefusedError } from "./errors.js";
+import { messageOf, RefusedError } from "./errors.js";
 import { Decoder, encode } from "./frames.js";
 import { Latch } from "./latch.js";
 import { errorOf, type Message, type Request } from "./protocol.js";
@@ -13,6 +13,9 @@ const RESERVED_IN_FLIGHT = 8;
 const CONNECT_MILLIS_MAX = 4000;
 /** An overloaded peer closes a TLS connection unanswered after 8 s, and can give no other sign. */
 const QUEUED_HANDSHAKE_MILLIS = 7000;
+/** The codes of a handshake that the other side has ended, or has answered in another protocol. */
+const MISMATCH =
+  /^(ECONNRESET|EPIPE|EPROTO|HPE_.*|ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG))$/;
 
 /** One attempt of a request. It is set when the response has arrived or the connection has ended. */
 export class Exchange extends Latch {
@@ -40,6 +43,8 @@ export class Connection {
   readonly closed = new Latch();
   welcome: Message | undefined;
   token: string | undefined;
+  /** Whether something listens at the address. */
+  wasAccepted = false;
   readonly #listener: ConnectionListener;
   readonly #decoder = new Decoder();
   readonly #inFlight = new Map<number, Exchange>();
@@ -62,24 +67,35 @@ export class Connection {
   open(credentials: Credentials, turn: number, handshakeMillis: number): void {
     const tls = credentials.tls();
     const began = performance.now();
-    const fail = (cause: unknown): void => {
-      const wasReset = (cause as NodeJS.ErrnoException).code === "ECONNRESET";
-      const wasQueued = tls && !this.welcome && performance.now() - began > QUEUED_HANDSHAKE_MILLIS;
-      this.close(
-        wasReset && wasQueued ? new RefusedError("overloaded", "overloaded: no handshake") : cause,
+    const explained = (problem: string): Error => {
+      if (this.welcome) return new Error(problem);
+      const ofTls = tls ? "not use TLS" : "require TLS (set caFile or tls)";
+      return new Error(
+        `${problem}; the peer may ${ofTls}, the port may be wrong, or a proxy may have no live peer`,
       );
+    };
+    const fail = (cause: unknown): void => {
+      const { code = "" } = cause as NodeJS.ErrnoException;
+      const wasQueued = tls && !this.welcome && performance.now() - began > QUEUED_HANDSHAKE_MILLIS;
+      if (code === "ECONNRESET" && wasQueued)
+        this.close(new RefusedError("overloaded", "overloaded: no handshake"));
+      else this.close(MISMATCH.test(code) ? explained(messageOf(cause)) : cause);
     };
     this.token = credentials.token();
     try {
       const socket = (this.#socket = dial(this.address, turn, tls));
       socket.on("error", fail).on("close", () => {
-        this.close(new Error("the connection was closed"));
+        this.close(explained("the connection was closed"));
       });
       socket.once("connectionAttempt", () => {
         this.#limit(CONNECT_MILLIS_MAX, "the connection timed out");
       });
       socket.once("connect", () => {
-        this.#limit(handshakeMillis, "the handshake timed out");
+        this.wasAccepted = true;
+        this.#limit(
+          handshakeMillis,
+          "the handshake timed out; the peer is overloaded or stalled, or the port or the TLS settings are wrong",
+        );
       });
       this.#limit(handshakeMillis, "the name lookup timed out");
       upgrade(socket, this.address, this.#greet.bind(this, socket), fail);
@@ -176,6 +192,10 @@ export class Connection {
   }
 
   #accept(welcome: Message): void {
+    if (welcome.error === "unauthorized" && this.token === undefined) {
+      const message = `${welcome.message ?? ""}; the client has no token (set token or tokenFile)`;
+      throw errorOf({ ...welcome, message });
+    }
     if (!welcome.ok) throw errorOf(welcome);
     if (!welcome.cluster) {
       throw new Error("the peer has no cluster identity: it is starting, or below feature level 4");

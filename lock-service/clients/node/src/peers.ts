@@ -1,7 +1,7 @@
 import { Addresses } from "./addresses.js";
 import { Connection, type ConnectionListener, type Exchange } from "./connection.js";
 import type { Credentials } from "./credentials.js";
-import { ClientClosedError, RefusedError } from "./errors.js";
+import { ClientClosedError, messageOf, RefusedError } from "./errors.js";
 import type { Host } from "./host.js";
 import { Latch, waitFor } from "./latch.js";
 import { errorOf, type Message, NOBODY } from "./protocol.js";
@@ -17,6 +17,9 @@ const REDIAL_MILLIS = 100;
 const CANDIDATES_MAX = 16;
 /** A client with fewer served requests may be short-lived, so the leader is not worth a connection. */
 const WARM_REQUESTS = 16;
+
+const isOverload = (cause: unknown): boolean =>
+  cause instanceof RefusedError && cause.code === "overloaded";
 
 /** A connection, and what it has shown about its peer. Times are those of `performance.now()`. */
 class Line extends Connection {
@@ -286,12 +289,19 @@ export class Peers implements ConnectionListener {
     const isDenial =
       cause instanceof RefusedError && ["unauthorized", "forbidden"].includes(cause.code);
     if (isDenial && !line.welcome && this.addresses.isConfigured(line.address)) this.#choose(cause);
+    else if (cause !== undefined && line.wasAccepted && !line.welcome) this.#warn(line, cause);
     this.#stepSoon();
+  }
+
+  /** To a caller, a wrong CA or port looks like an outage, which it may retry forever. */
+  #warn({ address }: Line, cause: unknown): void {
+    if (!isOverload(cause) && this.addresses.takeWarning(address))
+      this.#host.warn(`the handshake with ${address} failed: ${messageOf(cause)}`);
   }
 
   #note(line: Line, cause: unknown): void {
     this.addresses.note(line.address, cause);
-    if (cause instanceof RefusedError && cause.code === "overloaded") {
+    if (isOverload(cause)) {
       this.#overloadedUntil = performance.now() + this.#settings.timeoutMillis;
     }
   }

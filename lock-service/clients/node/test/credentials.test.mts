@@ -85,6 +85,43 @@ test(
   },
 );
 
+test(
+  "a failed handshake names its likely cause, and warns once however often it is retried",
+  { timeout: 60_000 },
+  async (t) => {
+    const [own, other] = [identity("own", "IP:127.0.0.1"), identity("foreign", "IP:127.0.0.1")];
+    const secured = await FakePeer.start(t, { cert: own.cert, key: own.key });
+    const mutual = await FakePeer.start(t, { cert: own.cert, key: own.key, requestCert: true });
+    for (const [peer, options, message] of [
+      [secured, { caFile: other.path }, /self.signed/],
+      [mutual, { caFile: own.path }, /certificate required/],
+      [secured, {}, /the peer may require TLS/],
+      [await FakePeer.start(t), { caFile: own.path }, /the peer may not use TLS/],
+    ] as const) {
+      const warnings: string[] = [];
+      const client = peer.client({
+        ...options,
+        timeoutMillis: 1000,
+        onWarning: (it) => warnings.push(it),
+      });
+      await assert.rejects(client.acquire("a"), { code: "unavailable", message });
+      await client.close();
+      assert.equal(warnings.length, 1);
+      assert.match(warnings.join(), message);
+    }
+  },
+);
+
+test("a refusal says if the client has no token", async (t) => {
+  const peer = await FakePeer.start(t);
+  peer.script = () => failure("unauthorized");
+  await assert.rejects(peer.client().acquire("a"), {
+    code: "unauthorized",
+    message: /has no token/,
+  });
+  await assert.rejects(peer.client({ token: "wrong" }).acquire("a"), { message: /as scripted$/ });
+});
+
 test("settings that would weaken TLS, or cannot work, fail when the client is created", (t) => {
   const cases: [Record<string, string>, RegExp][] = [
     [{ HOLDFAST_ENDPOINTS: "" }, /HOLDFAST_ENDPOINTS is not set/],
