@@ -43,7 +43,8 @@ class ClusterFilesTest {
         .containsSubsequence(
             "holdfast member add 4 lock-4.example:7800 lock-4.example:7070",
             "holdfast member promote 4",
-            "holdfast member replace OLD 4 lock-4.example:7800 lock-4.example:7070");
+            "holdfast member replace OLD 4 lock-4.example:7800 lock-4.example:7070",
+            "orders/peer-*/holdfast.properties");
 
     assertThat(folder.resolve("orders/client/operator.sh"))
         .content()
@@ -98,6 +99,23 @@ class ClusterFilesTest {
     assertThat(namesOf(2))
         .containsExactly("lock.example.org", "localhost", "127.0.0.1", "proxy.example");
     assertThat(namesOf(3)).contains("lock-3.example", "proxy.example", "fd00:0:0:0:0:0:0:9");
+  }
+
+  @Test
+  void theInstallPageSetsClusterJoinOnceInEveryGeneratedFile() throws Exception {
+    make("orders", "lock-1.example", "lock-2.example");
+    String page = Files.readString(Path.of("../../docs/install.md"));
+    String step = page.substring(page.indexOf("## 4."), page.indexOf("## Replace a peer"));
+    String commands = step.split("```")[3];
+
+    Process twice =
+        new ProcessBuilder("sh", "-ec", commands + commands).directory(folder.toFile()).start();
+
+    assertThat(twice.waitFor()).isZero();
+    for (String peer : List.of("orders/peer-1", "orders/peer-2")) {
+      assertThat(Files.readAllLines(folder.resolve(peer).resolve("holdfast.properties")))
+          .containsOnlyOnce("cluster.join = true");
+    }
   }
 
   private List<String> namesOf(int peer) throws Exception {
