@@ -82,7 +82,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Two processes run as {{ $labels.to }} of {{ $labels.job }}, at {{ $labels.address }} and {{ $labels.other_address }}
+          summary: Two processes run as {{ $labels.to }} of {{ $labels.job }}, at {{ $labels.address }} and connecting from {{ $labels.other_address }}
           description: A copy of the peer's machine or data directory was started. Stop the copy.
           runbook_url: docs/monitoring.md#holdfastpeerduplicated
 

@@ -133,7 +133,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: holdfast-a, to: peer-3, address: "lock-3:7800", other_address: 192.0.2.9, severity: critical}
             exp_annotations:
-              summary: Two processes run as peer-3 of holdfast-a, at lock-3:7800 and 192.0.2.9
+              summary: Two processes run as peer-3 of holdfast-a, at lock-3:7800 and connecting from 192.0.2.9
               description: A copy of the peer's machine or data directory was started. Stop the copy.
               runbook_url: docs/monitoring.md#holdfastpeerduplicated
 

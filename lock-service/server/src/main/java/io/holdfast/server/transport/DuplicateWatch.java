@@ -76,16 +76,16 @@ final class DuplicateWatch {
   private void warn(Duplicate duplicate) {
     if (duplicate.ignored()) {
       log.error(
-          "two processes run as {}: one at its stored address {}, and a copy at {}, which is"
-              + " ignored. Next step: stop the copy, or run 'holdfast member move' if the peer has"
-              + " moved there",
+          "two processes run as {}: one at its stored address {}, and a copy that connects from"
+              + " {} and is ignored. Next step: stop the copy, or, if the peer has moved, run"
+              + " 'holdfast member move' with the addresses that it listens on",
           link.peer(),
           duplicate.address(),
           duplicate.otherAddress());
     } else {
       log.error(
-          "two processes run as {}, at {} and at {}. Neither is ignored until exactly one responds"
-              + " at its stored address {}. Next step: stop the copy",
+          "two processes run as {}: one connects from {}, and one from {}. Neither is ignored"
+              + " until exactly one responds at its stored address {}. Next step: stop the copy",
           link.peer(),
           duplicate.address(),
           duplicate.otherAddress(),

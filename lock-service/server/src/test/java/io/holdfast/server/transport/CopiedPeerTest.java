@@ -3,6 +3,9 @@ package io.holdfast.server.transport;
 import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.common.net.HostAndPort;
 import io.holdfast.cli.cluster.Ports;
 import io.holdfast.raft.Member;
@@ -12,12 +15,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Peer 2 is stored at HOME. Its copy listens at AWAY, from where all connections come. */
 @Tag("slow")
@@ -84,6 +89,32 @@ class CopiedPeerTest {
     original.reach(one);
     awaitIgnoring(one, original, copy);
     one.reach(original);
+  }
+
+  @Test
+  void theLogSaysThatTheAddressOfACopyIsTheSourceOfItsConnections() throws Exception {
+    TestPeer one = start(1, OBSERVER);
+    TestPeer original = start(2, HOME);
+    original.reach(one);
+    Logger log = (Logger) LoggerFactory.getLogger(JGroupsTransport.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.list = new CopyOnWriteArrayList<>();
+    lines.start();
+    log.addAppender(lines);
+    try {
+      TestPeer copy = start(2, "127.0.0.14");
+      String expected = "a copy that connects from " + AWAY + " and is ignored";
+      await("the copy is logged")
+          .until(
+              () -> {
+                original.ping(one.id, FROM_ORIGINAL);
+                copy.ping(one.id, FROM_COPY);
+                return lines.list.stream()
+                    .anyMatch(it -> it.getFormattedMessage().contains(expected));
+              });
+    } finally {
+      log.detachAppender(lines);
+    }
   }
 
   private static Duplicate awaitIgnoring(TestPeer one, TestPeer original, TestPeer copy) {
