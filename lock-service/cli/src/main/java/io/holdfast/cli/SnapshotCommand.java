@@ -315,7 +315,7 @@ final class SnapshotCommand {
     Content content =
         new Content(
             backup.header(),
-            backup.machine().counts(),
+            backup.machine().capacity().counts(),
             backup.longestTtlMillis(),
             backup.leaseMillisMax(),
             backup.stateBytes());

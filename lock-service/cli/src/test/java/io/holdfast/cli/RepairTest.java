@@ -105,7 +105,7 @@ class RepairTest {
     assertThat(
             BackupFile.read(Path.of(backup))
                 .machine()
-                .lock(LockName.of("job"))
+                .locks().find(LockName.of("job"))
                 .orElseThrow()
                 .lastToken())
         .isEqualTo(token);

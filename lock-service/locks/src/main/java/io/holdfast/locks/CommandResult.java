@@ -45,7 +45,7 @@ public sealed interface CommandResult {
     TOKEN_FLOOR_RAISED(14),
     ACTIVATED(15),
     HOLDS_ENDED(16),
-    /** Only {@link LockStateMachine#apply} returns it; it is in no snapshot. */
+    /** Only an apply returns it; it is in no snapshot. */
     REPEATED(17),
     TIME_RECORDED(18),
     RESIZED(19),

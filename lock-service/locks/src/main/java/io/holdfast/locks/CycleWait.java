@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class CycleWait {
   private CycleWait() {}
 
-  /** See {@link LockStateMachine#cycleWaitMillis}. */
+  /** See {@link LockQueries#cycleWaitMillis}. */
   static long millis(State state, Command refused) {
     AcquireRequest acquire = null;
     if (refused instanceof Command.Acquire one) {

@@ -4,7 +4,6 @@ import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.WaitEnd;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,75 +18,6 @@ final class FormerOwners {
 
   FormerOwners(ApplyStep step) {
     this.step = step;
-  }
-
-  /**
-   * Rewrites the command so that those rules give the result of today: an acquire gets the owner of
-   * {@link OwnerChoice}; a release names the owner of its hold.
-   */
-  Command worded(Command command, Collection<Command> inFlight) {
-    OwnerChoice owners = new OwnerChoice(step.state(), inFlight);
-    if (command instanceof Command.Acquire acquire) {
-      Command.Acquire plain =
-          new Command.Acquire(
-              acquire.request(),
-              acquire.lock(),
-              acquire.owner(),
-              acquire.mode(),
-              acquire.waitMillis());
-      return owners.choose(plain, plain.former(), acquire.owner().equals(acquire.actor()));
-    } else if (command instanceof Command.AcquireAll acquire) {
-      Command.AcquireAll plain =
-          new Command.AcquireAll(
-              acquire.request(), acquire.owner(), acquire.items(), acquire.waitMillis());
-      return owners.choose(plain, plain.former(), acquire.owner().equals(acquire.actor()));
-    } else if (command instanceof Command.Release release) {
-      String owner = ownerOf(release.lock(), release.token(), release.owner());
-      return new Command.Release(release.request(), release.lock(), owner, release.token());
-    } else if (command instanceof Command.Publish publish) {
-      String owner = ownerOf(publish.lock(), publish.token(), publish.owner());
-      return new Command.Publish(
-          publish.request(), publish.lock(), owner, publish.token(), publish.value());
-    }
-    return command;
-  }
-
-  /**
-   * The answer to a release or publication that ran before. Its hold may have ended, and with it
-   * the owner by which the log would recognise the request.
-   */
-  @Nullable CommandResult doneBefore(Command command) {
-    if (command instanceof Command.Release release) {
-      return doneBefore(
-          release.request(), new CommandResult.Released(release.lock(), release.token()));
-    }
-    return command instanceof Command.Publish publish
-        ? doneBefore(
-            publish.request(), new CommandResult.Published(publish.lock(), publish.token()))
-        : null;
-  }
-
-  private @Nullable CommandResult doneBefore(Request request, CommandResult done) {
-    SessionRecord session = step.state().sessions.get(request.session());
-    Answers.Answer answer = session == null ? null : session.answers.get(request.id());
-    return answer != null && answer.result().equals(done) ? new CommandResult.Repeated(done) : null;
-  }
-
-  boolean missesHoldOf(Command command) {
-    return command instanceof Command.Release release
-        ? holdOf(release.lock(), release.token()) == null
-        : command instanceof Command.Publish publish
-            && holdOf(publish.lock(), publish.token()) == null;
-  }
-
-  private @Nullable Hold holdOf(LockName name, FencingToken token) {
-    LockRecord lock = step.state().locks.get(name);
-    return lock == null ? null : lock.holdOf(token);
-  }
-
-  private String ownerOf(LockName name, FencingToken token, String otherwise) {
-    Hold hold = holdOf(name, token);
-    return hold == null ? otherwise : hold.owner;
   }
 
   /**

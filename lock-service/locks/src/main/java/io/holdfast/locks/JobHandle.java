@@ -1,5 +1,10 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.JobRow;
+import io.holdfast.api.PeriodEntry;
+import java.util.List;
+import java.util.Objects;
+
 /** A job that is read only as far as its caller asks. Valid until the next command. */
 public final class JobHandle {
   private final LockRecord lock;
@@ -20,6 +25,8 @@ public final class JobHandle {
 
   /** The job's view. Without periods, its history stays packed. */
   public JobView view(boolean withPeriods) {
-    return JobView.of(lock, withPeriods);
+    Job job = Objects.requireNonNull(lock.job);
+    List<PeriodEntry> periods = withPeriods ? job.periods() : List.of();
+    return new JobView(lock.view(JobRow.WAITERS_MAX), job.record(), job.timing(), periods);
   }
 }

@@ -30,13 +30,22 @@ final class LockRanking {
     this.state = state;
   }
 
+  static void requireMax(int max) {
+    if (max < 1 || max > LockStateMachine.QUERY_MAX) {
+      throw new IllegalArgumentException(
+          "max is " + max + "; the allowed range is 1 to " + LockStateMachine.QUERY_MAX);
+    }
+  }
+
   LockList named(String prefix, String after, int max) {
     return first(page(state.locks::from, prefix, after, max), max, false);
   }
 
   /** Up to one more than {@code max}, which shows that there are more. */
   List<JobView> jobs(String prefix, String after, int max) {
-    return page(state.jobs::from, prefix, after, max).stream().map(JobView::of).toList();
+    return page(state.jobs::from, prefix, after, max).stream()
+        .map(lock -> new JobHandle(lock).view(true))
+        .toList();
   }
 
   Stream<JobHandle> jobHandles(String prefix, String after) {
@@ -98,7 +107,7 @@ final class LockRanking {
     return first(found, max, hold != null);
   }
 
-  /** See {@link LockStateMachine#oldestContendedGrant}. */
+  /** See {@link LockQueries#oldestContendedGrant}. */
   OptionalLong oldestContendedGrant() {
     long oldest = Long.MAX_VALUE;
     int lookedAt = 0;

@@ -31,7 +31,7 @@ final class PeriodCodec {
       List.of(Skip.Reason.RUNNING, Skip.Reason.DONE, Skip.Reason.SUPERSEDED);
 
   /** In the place of a flag: the fields of feature level 9 come first. */
-  private static final int EXTENDED = 2;
+  static final int EXTENDED = 2;
 
   /** In the place of the flag {@code confirmsStart}, from feature level 10 on. */
   private static final int EVERY_START = 2;
@@ -78,7 +78,7 @@ final class PeriodCodec {
         in.number("reservePercent", 100));
   }
 
-  private static boolean isExtended(WireReader in) {
+  static boolean isExtended(WireReader in) {
     boolean isExtended = in.next("form") == EXTENDED;
     if (isExtended) {
       in.u8("form");
@@ -86,7 +86,7 @@ final class PeriodCodec {
     return isExtended;
   }
 
-  private static long retryDelay(WireReader in) {
+  static long retryDelay(WireReader in) {
     return in.number("retryDelay", (int) Limits.KEEP_MILLIS_MAX);
   }
 
@@ -163,32 +163,6 @@ final class PeriodCodec {
     }
     Run success = last.outcome() == RunOutcome.SUCCEEDED ? last : run(in);
     return new JobRecord(last, success, in.number("overdue"));
-  }
-
-  static void job(WireWriter out, @Nullable Job job) {
-    if (job != null && job.packed() != null) {
-      job.packed().write(out.u8(EXTENDED));
-      out.flag(job.unconfirmed()).number(job.retryDelayMillis());
-    }
-    record(out, job == null ? null : job.record());
-    if (job != null) {
-      out.number(job.overdueIfSucceeded());
-    }
-  }
-
-  static @Nullable Job job(WireReader in) {
-    PackedHistory history = isExtended(in) ? PackedHistory.read(in) : null;
-    boolean unconfirmed = history != null && in.flag("unconfirmed");
-    long retryDelayMillis = history == null ? 0 : retryDelay(in);
-    JobRecord record = record(in);
-    if (history != null
-        && (record == null
-            || !history.unpack().last().contains(record.lastAttempt().periodMillis()))) {
-      throw new WireException("a job's history does not end with its last attempt");
-    }
-    return record == null
-        ? null
-        : new Job(record, in.number("overdueIfSucceeded"), history, unconfirmed, retryDelayMillis);
   }
 
   private static void run(WireWriter out, @Nullable Run run) {

@@ -157,7 +157,7 @@ final class SnapshotFormat {
       }
     }
     if (Feature.PERIODS.isIn(level)) {
-      PeriodCodec.job(out, lock.job);
+      JobCodec.write(out, lock.job);
     }
     return frame(LOCK, out);
   }

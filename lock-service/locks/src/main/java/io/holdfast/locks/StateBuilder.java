@@ -270,7 +270,7 @@ final class StateBuilder {
       hold(in, lock);
     }
     if (Feature.PERIODS.isIn(state.level)) {
-      state.setJob(lock, PeriodCodec.job(in));
+      state.setJob(lock, JobCodec.read(in));
     }
     if (holds == 0) {
       idle.add(lock);

@@ -47,21 +47,23 @@ class CachedHoldsTest {
   }
 
   private List<Holder> holders() {
-    return m.machine.lock(A).orElseThrow().holders();
+    return m.machine.locks().find(A).orElseThrow().holders();
   }
 
   @Test
   void aCachedHoldIsRecalledWhileItsLockHasAQueue() {
     cache(x, "a");
-    assertThat(m.machine.mayCache(A, new FencingToken(1))).isTrue();
-    assertThat(m.machine.recalledOf(x)).isEmpty();
+    assertThat(m.machine.locks().mayCache(A, new FencingToken(1))).isTrue();
+    assertThat(m.machine.sessions().recalledOf(x)).isEmpty();
     m.lock(y, "a");
-    assertThat(m.machine.mayCache(A, new FencingToken(1))).isFalse();
-    assertThat(m.machine.recalled(A)).hasSize(1).isEqualTo(m.machine.recalledOf(x));
+    assertThat(m.machine.locks().mayCache(A, new FencingToken(1))).isFalse();
+    assertThat(m.machine.locks().recalled(A))
+        .hasSize(1)
+        .isEqualTo(m.machine.sessions().recalledOf(x));
     m.close(y);
-    assertThat(m.machine.recalled(A)).isEmpty();
+    assertThat(m.machine.locks().recalled(A)).isEmpty();
     m.close(x);
-    assertThat(m.machine.cachedHolds()).isZero();
+    assertThat(m.machine.locks().cachedHolds()).isZero();
   }
 
   @Test
@@ -85,8 +87,9 @@ class CachedHoldsTest {
           new Command.Acquire(m.next(y), LockName.of(lock), "o", EXCLUSIVE, waitMillis);
       RequestId id = asked.request().id();
       assertThat(m.apply(asked)).isEqualTo(new CommandResult.Queued(0));
-      assertThat(m.machine.isTrying(y, id)).isEqualTo(waitMillis == 0);
-      assertThat(m.machine.boundedWaits().get(new LockEvent.RequestRef(y, id)).waitMillis())
+      assertThat(m.machine.sessions().isTrying(y, id)).isEqualTo(waitMillis == 0);
+      assertThat(
+              m.machine.timers().boundedWaits().get(new LockEvent.RequestRef(y, id)).waitMillis())
           .isEqualTo(Math.max(waitMillis, Limits.RECALL_WAIT_MILLIS));
     }
   }
@@ -104,7 +107,7 @@ class CachedHoldsTest {
         List.of(new Command.Item(A, EXCLUSIVE), new Command.Item(LockName.of("c"), EXCLUSIVE));
     assertThat(m.apply(new Command.AcquireAll(m.next(z), "o", both, 0)))
         .isInstanceOf(CommandResult.Busy.class);
-    assertThat(m.machine.recalled(LockName.of("c"))).isEmpty();
+    assertThat(m.machine.locks().recalled(LockName.of("c"))).isEmpty();
   }
 
   @Test
@@ -138,11 +141,11 @@ class CachedHoldsTest {
   @Test
   void theHoldsThatAWaitNamesCountTowardsTheSizeOfTheState() {
     m.lock(x, "a");
-    long before = m.machine.counts().bytes();
+    long before = m.machine.capacity().counts().bytes();
     cache(y, "a");
-    long plain = m.machine.counts().bytes() - before;
+    long plain = m.machine.capacity().counts().bytes() - before;
     cache(z, "a", first("n".repeat(500)));
-    assertThat(m.machine.counts().bytes() - before - plain).isGreaterThan(plain + 500);
+    assertThat(m.machine.capacity().counts().bytes() - before - plain).isGreaterThan(plain + 500);
   }
 
   @Test
@@ -175,13 +178,13 @@ class CachedHoldsTest {
     Machine restored = new Machine(Snapshots.restore(Snapshots.bytes(m.machine)));
     restored.index = m.index;
     assertThat(restored.machine.stateDigest()).isEqualTo(m.machine.stateDigest());
-    assertThat(restored.machine.recalledOf(y)).hasSize(1);
-    assertThat(restored.machine.isTrying(y, trying.request().id())).isTrue();
+    assertThat(restored.machine.sessions().recalledOf(y)).hasSize(1);
+    assertThat(restored.machine.sessions().isTrying(y, trying.request().id())).isTrue();
     assertThat(Machine.answer(restored.apply(refused))).isEqualTo(busy);
     assertThat(restored.apply(cached(y, "a", EXCLUSIVE, -1, first("b"))))
         .isInstanceOf(CommandResult.Deadlock.class);
     restored.close(y);
-    assertThat(restored.machine.mayCache(LockName.of("b"), new FencingToken(2))).isTrue();
+    assertThat(restored.machine.locks().mayCache(LockName.of("b"), new FencingToken(2))).isTrue();
   }
 
   @Test

@@ -74,16 +74,17 @@ final class CrowdCommands {
       return new Command.OpenSession("n" + number, 10_000, "host", principal, address);
     }
     long session = sessions.get(random.nextInt(1 + random.nextInt(sessions.size())));
-    List<HoldView> holds = machine.holds(session);
-    List<WaitView> waits = machine.waits(session);
+    List<HoldView> holds = machine.sessions().holds(session);
+    List<WaitView> waits = machine.sessions().waits(session);
     int dice = random.nextInt(1_000);
     if (dice < 3 && random.nextInt(100) < sessions.size()) {
       sessions.remove(session);
       return new Command.ExpireSessions(1, List.of(session));
     } else if (dice < 15) {
       return new Command.ForceRelease("f" + number, lock());
-    } else if (dice < 30 && !machine.timedHolds().isEmpty()) {
-      List<HoldRef> due = machine.timedHolds().stream().limit(8).map(TimedHold::hold).toList();
+    } else if (dice < 30 && !machine.timers().timedHolds().isEmpty()) {
+      List<HoldRef> due =
+          machine.timers().timedHolds().stream().limit(8).map(TimedHold::hold).toList();
       return new Command.EndHolds(1, due, false);
     } else if (dice < 130 && !waits.isEmpty()) {
       return dice < 50

@@ -86,7 +86,7 @@ class ExactlyOnceTest {
     m.expire(session);
     assertThat(m.lock(session, "a"))
         .isEqualTo(new CommandResult.SessionExpired(session, SessionEnd.EXPIRED));
-    assertThat(m.machine.lock(LockName.of("a"))).isEmpty();
+    assertThat(m.machine.locks().find(LockName.of("a"))).isEmpty();
     assertThat(m.lock(999, "a")).isEqualTo(new CommandResult.UnknownSession(999));
   }
 
@@ -126,9 +126,9 @@ class ExactlyOnceTest {
   @Test
   void theTtlIsBroughtBetweenFloorAndCeiling() {
     m.apply(new Command.OpenSession("short", 1, "", ""));
-    assertThat(m.machine.session(m.index).orElseThrow().ttlMillis()).isEqualTo(1_000);
+    assertThat(m.machine.sessions().find(m.index).orElseThrow().ttlMillis()).isEqualTo(1_000);
     m.apply(new Command.OpenSession("long", Long.MAX_VALUE, "", ""));
-    assertThat(m.machine.session(m.index).orElseThrow().ttlMillis()).isEqualTo(86_400_000);
+    assertThat(m.machine.sessions().find(m.index).orElseThrow().ttlMillis()).isEqualTo(86_400_000);
   }
 
   @Test
@@ -149,7 +149,7 @@ class ExactlyOnceTest {
     assertThat(m.acquire(new Request(session, RequestId.of("k1"), 0), "a", AcquireMode.exclusive()))
         .isEqualTo(new CommandResult.Repeated(first));
     m.acquire(new Request(session, RequestId.of("k3"), 0), "c", AcquireMode.exclusive());
-    assertThat(m.machine.answer(session, RequestId.of("k1"))).isEmpty();
+    assertThat(m.machine.sessions().answer(session, RequestId.of("k1"))).isEmpty();
   }
 
   @Test

@@ -44,7 +44,7 @@ class FullStateTest {
           commands.anyRetry().forEach(this::retry);
         }
         advanceTransfer(random);
-        full += steady.counts().bytes() > SMALL.stateBytesMax() - 2_000 ? 1 : 0;
+        full += steady.capacity().counts().bytes() > SMALL.stateBytesMax() - 2_000 ? 1 : 0;
       }
       assertThat(full)
           .as("commands on a full state at level %d", level)
@@ -60,15 +60,17 @@ class FullStateTest {
     log.add(bytes);
     EntryId id = new EntryId(1, log.size());
     CommandResult result = steady.apply(id, bytes);
-    assertThat(List.of(restored.apply(id, bytes), restored.drainEvents(), restored.counts()))
+    assertThat(
+            List.of(
+                restored.apply(id, bytes), restored.drainEvents(), restored.capacity().counts()))
         .as("entry %s: %s", id, command)
-        .isEqualTo(List.of(result, steady.drainEvents(), steady.counts()));
+        .isEqualTo(List.of(result, steady.drainEvents(), steady.capacity().counts()));
     return result;
   }
 
   private void retry(CrowdCommands.Sent earlier) {
     long session = earlier.request().session();
-    int waits = steady.waits(session).size();
+    int waits = steady.sessions().waits(session).size();
     assertThat(apply(earlier.command()))
         .as("the retry of %s", earlier)
         .isInstanceOfAny(
@@ -76,7 +78,9 @@ class FullStateTest {
             CommandResult.RequestTooOld.class,
             CommandResult.Queued.class,
             CommandResult.SessionExpired.class);
-    assertThat(steady.waits(session)).as("the waits after the retry of %s", earlier).hasSize(waits);
+    assertThat(steady.sessions().waits(session))
+        .as("the waits after the retry of %s", earlier)
+        .hasSize(waits);
     retries++;
   }
 

@@ -79,7 +79,7 @@ class GeneratedPeriodsTest {
       judge(command, result);
       machine.checkInvariants();
       if (index % 10 == 0) {
-        machine.jobs("", "", 100).forEach(this::compareHistory);
+        machine.jobs().list("", "", 100).forEach(this::compareHistory);
       }
       if (random.nextInt(100) == 0) {
         assertThat(Snapshots.rest(view, 1_024)).isEqualTo(atView);

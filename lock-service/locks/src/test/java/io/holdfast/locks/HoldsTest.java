@@ -55,7 +55,7 @@ class HoldsTest {
     acquire(x, "a", 0, null);
     assertThat(acquire(x, "a", 0, null)).isEqualTo(new CommandResult.Queued(0));
     release(x, "a", 1, 0);
-    assertThat(m.machine.lock(LockName.of("a")).orElseThrow().lastToken()).isEqualTo(2);
+    assertThat(m.machine.locks().find(LockName.of("a")).orElseThrow().lastToken()).isEqualTo(2);
   }
 
   @Test
@@ -68,7 +68,7 @@ class HoldsTest {
   @Test
   void aHoldEndsWhenTheLeaderSaysThatItsTimeIsOver() {
     acquire(x, "a", 5_000, null);
-    assertThat(m.machine.timedHolds())
+    assertThat(m.machine.timers().timedHolds())
         .containsExactly(
             new TimedHold(new HoldRef(LockName.of("a"), new FencingToken(1)), x, 5_000, false));
     acquire(y, "a", 0, null);
@@ -94,11 +94,13 @@ class HoldsTest {
     assertThat(release(x, "a", 1, 60_000)).isInstanceOf(CommandResult.Released.class);
     m.close(x);
     assertThat(acquire(y, "a", 0, null)).isEqualTo(new CommandResult.Queued(0));
-    Holder keeper = m.machine.lock(LockName.of("a")).orElseThrow().holders().get(0);
+    Holder keeper = m.machine.locks().find(LockName.of("a")).orElseThrow().holders().get(0);
     assertThat(keeper.session()).isEqualTo(x);
     assertThat(keeper.kept()).isTrue();
     Machine restored = new Machine(Snapshots.restore(Snapshots.bytes(m.machine)));
-    assertThat(restored.machine.timedHolds()).isEqualTo(m.machine.timedHolds()).hasSize(1);
+    assertThat(restored.machine.timers().timedHolds())
+        .isEqualTo(m.machine.timers().timedHolds())
+        .hasSize(1);
     end("a", 1);
     assertThat(m.holders("a")).containsExactly(y);
   }
@@ -126,7 +128,7 @@ class HoldsTest {
     acquire(x, "a", 0, null);
     release(x, "a", 1, 60_000);
     assertThat(release(x, "a", 1, 0)).isInstanceOf(CommandResult.NotHolder.class);
-    assertThat(m.machine.isCurrent(LockName.of("a"), new FencingToken(1))).isFalse();
+    assertThat(m.machine.locks().isCurrent(LockName.of("a"), new FencingToken(1))).isFalse();
     assertThat(acquire(x, "a", 0, null)).isEqualTo(new CommandResult.Queued(0));
   }
 
@@ -167,22 +169,24 @@ class HoldsTest {
             "billing",
             AcquireMode.exclusive(),
             Command.WAIT_FOR_EVER);
-    CommandResult granted = old.apply(old.machine.worded(ask));
-    assertThat(old.apply(old.machine.worded(ask))).isEqualTo(new CommandResult.Repeated(granted));
+    CommandResult granted = old.apply(old.machine.olderPeers().worded(ask));
+    assertThat(old.apply(old.machine.olderPeers().worded(ask)))
+        .isEqualTo(new CommandResult.Repeated(granted));
     Command.Acquire other =
         new Command.Acquire(
             old.next(session), ask.lock(), "billing", ask.mode(), Command.WAIT_FOR_EVER);
-    assertThat(old.apply(old.machine.worded(other)))
+    assertThat(old.apply(old.machine.olderPeers().worded(other)))
         .as("competes")
         .isEqualTo(new CommandResult.Queued(0));
     Command release =
         new Command.Release(old.next(session), ask.lock(), "billing", new FencingToken(1));
-    CommandResult released = old.apply(old.machine.worded(release));
+    CommandResult released = old.apply(old.machine.olderPeers().worded(release));
     assertThat(released).isInstanceOf(CommandResult.Released.class);
 
     old.apply(new Command.Activate(1));
-    assertThat(old.apply(old.machine.worded(ask))).isEqualTo(new CommandResult.Repeated(granted));
-    assertThat(old.apply(old.machine.worded(release)))
+    assertThat(old.apply(old.machine.olderPeers().worded(ask)))
+        .isEqualTo(new CommandResult.Repeated(granted));
+    assertThat(old.apply(old.machine.olderPeers().worded(release)))
         .isEqualTo(new CommandResult.Repeated(released));
   }
 
@@ -199,7 +203,8 @@ class HoldsTest {
             AcquireMode.exclusive(),
             Command.WAIT_FOR_EVER);
     old.apply(ask);
-    assertThat(old.apply(old.machine.worded(ask))).isEqualTo(new CommandResult.Queued(0));
+    assertThat(old.apply(old.machine.olderPeers().worded(ask)))
+        .isEqualTo(new CommandResult.Queued(0));
   }
 
   @Test
@@ -239,11 +244,13 @@ class HoldsTest {
     for (int first = 0; first < 2 * locks; first++) {
       acquire(y, "first/" + first, 0, null);
     }
-    long bytes = m.machine.counts().bytes();
+    long bytes = m.machine.capacity().counts().bytes();
     for (int more = 0; more < 2_000; more++) {
       acquire(y, "more/" + more, 0, null);
     }
-    assertThat(m.machine.counts().bytes()).as("refusals pile up nowhere").isLessThan(bytes + 1_000);
+    assertThat(m.machine.capacity().counts().bytes())
+        .as("refusals pile up nowhere")
+        .isLessThan(bytes + 1_000);
     assertThat(release(x, "held", 1, 0)).isInstanceOf(CommandResult.Released.class);
     m.close(y);
     assertThat(acquire(x, "new", 0, null)).isInstanceOf(CommandResult.Granted.class);
@@ -260,7 +267,7 @@ class HoldsTest {
       assertThat(granted).isInstanceOf(CommandResult.Granted.class);
       release(x, name + at, ((CommandResult.Granted) granted).token().value(), 0);
     }
-    assertThat(m.machine.counts().bytes())
+    assertThat(m.machine.capacity().counts().bytes())
         .as("the rest is for the answers of live sessions")
         .isLessThan((1L << 20) - (1L << 16));
     assertThat(m.apply(new Command.OpenSession("n", 1, "x".repeat(1_000), "")))
@@ -276,14 +283,16 @@ class HoldsTest {
     mixed.limit(Limit.STATE_BYTES, 1L << 20);
     String name = "x".repeat(400);
     int locks = 0;
-    while (mixed.machine.counts().locks() == locks) {
+    while (mixed.machine.capacity().counts().locks() == locks) {
       assertThat(locks).isLessThan(10_000);
       long session = mixed.open();
       mixed.attempt(session, name + locks++);
       mixed.close(session);
     }
-    assertThat(mixed.machine.counts().bytes()).isGreaterThan((1L << 20) - 2_000);
-    assertThat(mixed.machine.lock(LockName.of(name + 0))).as("the one idle longest").isPresent();
+    assertThat(mixed.machine.capacity().counts().bytes()).isGreaterThan((1L << 20) - 2_000);
+    assertThat(mixed.machine.locks().find(LockName.of(name + 0)))
+        .as("the one idle longest")
+        .isPresent();
   }
 
   @Test
@@ -294,7 +303,7 @@ class HoldsTest {
     acquire(alices, "b", 0, null);
     acquire(x, "c", 0, null);
     acquire(alices, "c", 0, null);
-    Usage before = m.machine.usage("alice");
+    Usage before = m.machine.capacity().usage("alice");
     m.apply(
         new Command.Publish(
             m.next(alices),
@@ -302,16 +311,17 @@ class HoldsTest {
             "billing",
             new FencingToken(1),
             LockValue.of(new byte[4_000])));
-    assertThat(m.machine.usage("alice").bytes()).isGreaterThan(before.bytes() + 4_000);
+    assertThat(m.machine.capacity().usage("alice").bytes()).isGreaterThan(before.bytes() + 4_000);
     assertThat(before).extracting(Usage::sessions, Usage::locks).containsExactly(1, 3);
-    assertThat(m.machine.usage("alice", LockName.of("c"))).isEqualTo(new Usage.OfLock(0, 1));
+    assertThat(m.machine.capacity().usage("alice", LockName.of("c")))
+        .isEqualTo(new Usage.OfLock(0, 1));
     release(alices, "a", 1, 5_000);
     m.close(alices);
-    assertThat(m.machine.usage("alice"))
+    assertThat(m.machine.capacity().usage("alice"))
         .as("a lock that stays taken is still its own")
         .extracting(Usage::sessions, Usage::locks)
         .containsExactly(0, 1);
     end("a", 1);
-    assertThat(m.machine.usage("alice")).isEqualTo(Usage.NOTHING);
+    assertThat(m.machine.capacity().usage("alice")).isEqualTo(Usage.NOTHING);
   }
 }

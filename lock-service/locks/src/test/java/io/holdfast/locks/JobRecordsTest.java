@@ -50,7 +50,7 @@ class JobRecordsTest {
     }
 
     CommandResult answer() {
-      return on.machine.answer(session, acquire.request().id()).orElseThrow();
+      return on.machine.sessions().answer(session, acquire.request().id()).orElseThrow();
     }
 
     CommandResult.Granted grant() {
@@ -74,7 +74,7 @@ class JobRecordsTest {
   }
 
   private List<PeriodEntry> periods(LockName lock) {
-    return Snapshots.restore(Snapshots.bytes(on.machine)).job(lock).orElseThrow().periods();
+    return Snapshots.restore(Snapshots.bytes(on.machine)).jobs().find(lock).orElseThrow().periods();
   }
 
   private List<PeriodOutcome> outcomes() {
@@ -116,12 +116,12 @@ class JobRecordsTest {
     new Host(JOB, claim(1, 2, 500)).end(RunOutcome.FAILED, 1);
     Host standby = new Host(JOB, claim(1, 2, 500));
     assertThat(standby.answer()).isInstanceOf(CommandResult.Queued.class);
-    assertThat(on.machine.timedHolds()).hasSize(1);
+    assertThat(on.machine.timers().timedHolds()).hasSize(1);
 
     Host tomorrow = new Host(JOB, claim(2, 1, 500));
     assertThat(standby.skip()).isEqualTo(Skip.Reason.RUNNING);
     tomorrow.end(RunOutcome.FAILED, 1);
-    assertThat(on.machine.isTaken(JOB)).as("after the last attempt").isFalse();
+    assertThat(on.machine.locks().isTaken(JOB)).as("after the last attempt").isFalse();
   }
 
   @Test
@@ -177,7 +177,7 @@ class JobRecordsTest {
     failing.end(RunOutcome.FAILED, 1);
     repair("d", 3, 3);
     assertThat(standby.skip()).isEqualTo(Skip.Reason.DONE);
-    assertThat(on.machine.isTaken(JOB)).isFalse();
+    assertThat(on.machine.locks().isTaken(JOB)).isFalse();
 
     repair("e", 4, 9);
     assertThat(new Host(JOB, claim(9)).skip()).isEqualTo(Skip.Reason.DONE);
@@ -217,7 +217,7 @@ class JobRecordsTest {
         .isEqualTo(new CommandResult.JobsRetired(999, 1, after));
     assertThat(on.apply(new Command.RetireJobs("b", "c/", after)))
         .isEqualTo(new CommandResult.JobsRetired(200, 0, ""));
-    assertThat(Snapshots.restore(Snapshots.bytes(on.machine)).jobCount()).isEqualTo(2);
+    assertThat(Snapshots.restore(Snapshots.bytes(on.machine)).jobs().count()).isEqualTo(2);
   }
 
   private static LockName name(int job) {
@@ -228,7 +228,7 @@ class JobRecordsTest {
   private String fill(PeriodClaim claim, RunOutcome outcome) {
     on.checkingEvery(5_000).limit(Limit.STATE_BYTES, 1 << 20);
     while (true) {
-      Host host = new Host(name(on.machine.jobCount()), claim);
+      Host host = new Host(name(on.machine.jobs().count()), claim);
       if (host.answer() instanceof CommandResult.LimitExceeded refusal) {
         on.close(host.session);
         return refusal.field();
@@ -239,7 +239,7 @@ class JobRecordsTest {
 
   private void runAllForWeeks() {
     for (int day = 2; day < 20; day++) {
-      for (int job = 0; job < on.machine.jobCount(); job++) {
+      for (int job = 0; job < on.machine.jobs().count(); job++) {
         new Host(name(job), claim(day)).end(RunOutcome.SUCCEEDED, 0);
       }
     }
@@ -259,10 +259,10 @@ class JobRecordsTest {
   void everyJobOfAFullStateKeepsRunningAfterTheUpgradeWithAShorterHistory() {
     enable(Feature.PERIODS);
     assertThat(fill(claimOfLevelEight(1), RunOutcome.SUCCEEDED)).isEqualTo("stateBytes");
-    long before = on.machine.counts().bytes();
+    long before = on.machine.capacity().counts().bytes();
     enable(Feature.JOB_HISTORY);
     runAllForWeeks();
-    assertThat(on.machine.counts().bytes()).isEqualTo(before);
+    assertThat(on.machine.capacity().counts().bytes()).isEqualTo(before);
     assertThat(periods(name(0))).hasSizeBetween(2, 13);
   }
 }

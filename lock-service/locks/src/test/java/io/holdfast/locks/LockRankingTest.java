@@ -33,23 +33,24 @@ class LockRankingTest {
 
   @Test
   void theLongestQueueComesFirstAndLocksWithoutOneNotAtAll() {
-    assertThat(names(m.machine.longestQueues("", 10))).containsExactly("other", "jobs/b");
-    assertThat(names(m.machine.longestQueues("jobs/", 10))).containsExactly("jobs/b");
-    assertThat(m.machine.longestQueues("", 1).more()).isTrue();
-    assertThat(m.machine.longestQueues("", 2).more()).isFalse();
+    assertThat(names(m.machine.locks().longestQueues("", 10))).containsExactly("other", "jobs/b");
+    assertThat(names(m.machine.locks().longestQueues("jobs/", 10))).containsExactly("jobs/b");
+    assertThat(m.machine.locks().longestQueues("", 1).more()).isTrue();
+    assertThat(m.machine.locks().longestQueues("", 2).more()).isFalse();
     m.close(waiter);
-    assertThat(names(m.machine.longestQueues("", 10))).isEmpty();
+    assertThat(names(m.machine.locks().longestQueues("", 10))).isEmpty();
   }
 
   @Test
   void theOldestHoldComesFirst() {
-    assertThat(names(m.machine.longestHeld("", 10)))
+    assertThat(names(m.machine.locks().longestHeld("", 10)))
         .containsExactly("jobs/c", "jobs/a", "other", "jobs/b");
-    assertThat(names(m.machine.longestHeld("jobs/", 2))).containsExactly("jobs/c", "jobs/a");
-    assertThat(m.machine.longestHeld("jobs/", 2).more()).isTrue();
-    assertThat(m.machine.longestHeld("", 4).more()).isFalse();
+    assertThat(names(m.machine.locks().longestHeld("jobs/", 2)))
+        .containsExactly("jobs/c", "jobs/a");
+    assertThat(m.machine.locks().longestHeld("jobs/", 2).more()).isTrue();
+    assertThat(m.machine.locks().longestHeld("", 4).more()).isFalse();
     m.release(holder, "jobs/c", 1);
-    assertThat(names(m.machine.longestHeld("", 1))).containsExactly("jobs/a");
+    assertThat(names(m.machine.locks().longestHeld("", 1))).containsExactly("jobs/a");
   }
 
   @Test
@@ -57,7 +58,7 @@ class LockRankingTest {
     m.acquire(holder, "shared", AcquireMode.shared());
     m.lock(holder, "later");
     m.acquire(waiter, "shared", AcquireMode.shared());
-    assertThat(names(m.machine.longestHeld("", 10)))
+    assertThat(names(m.machine.locks().longestHeld("", 10)))
         .containsExactly("jobs/c", "jobs/a", "other", "jobs/b", "shared", "later");
   }
 
@@ -74,7 +75,7 @@ class LockRankingTest {
               AcquireMode.exclusive(),
               Command.WAIT_FOR_EVER));
     }
-    LockList found = m.machine.longestHeld("jobs/", 2);
+    LockList found = m.machine.locks().longestHeld("jobs/", 2);
     assertThat(names(found)).containsExactly("jobs/c", "jobs/a");
     assertThat(found.more()).isTrue();
   }
@@ -82,7 +83,9 @@ class LockRankingTest {
   @Test
   void theOrderOutlivesASnapshot() {
     LockStateMachine restored = Snapshots.restore(Snapshots.bytes(m.machine));
-    assertThat(restored.longestHeld("", 10)).isEqualTo(m.machine.longestHeld("", 10));
-    assertThat(restored.longestQueues("", 10)).isEqualTo(m.machine.longestQueues("", 10));
+    assertThat(restored.locks().longestHeld("", 10))
+        .isEqualTo(m.machine.locks().longestHeld("", 10));
+    assertThat(restored.locks().longestQueues("", 10))
+        .isEqualTo(m.machine.locks().longestQueues("", 10));
   }
 }

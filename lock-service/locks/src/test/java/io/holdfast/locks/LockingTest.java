@@ -77,8 +77,8 @@ class LockingTest {
     m.acquire(first, "a", AcquireMode.exclusive());
     m.lock(z, "a");
     assertThat(m.lock(y, "a")).isEqualTo(new CommandResult.Queued(0));
-    assertThat(m.machine.lock(LockName.of("a")).orElseThrow().waiterCount()).isEqualTo(2);
-    assertThat(m.machine.answer(y, first.id()))
+    assertThat(m.machine.locks().find(LockName.of("a")).orElseThrow().waiterCount()).isEqualTo(2);
+    assertThat(m.machine.sessions().answer(y, first.id()))
         .contains(new CommandResult.WaitCancelled(first.id(), WaitEnd.REPLACED));
   }
 
@@ -235,10 +235,10 @@ class LockingTest {
     LockName leader = LockName.of("leader");
     LockValue value = LockValue.utf8("host:1");
     m.apply(new Command.Publish(m.next(x), leader, "o", new FencingToken(1), value));
-    assertThat(m.machine.lock(leader).orElseThrow().value()).contains(value);
+    assertThat(m.machine.locks().find(leader).orElseThrow().value()).contains(value);
     m.machine.drainEvents();
     m.expire(x);
-    assertThat(m.machine.lock(leader).orElseThrow().value()).isEmpty();
+    assertThat(m.machine.locks().find(leader).orElseThrow().value()).isEmpty();
     assertThat(m.machine.drainEvents())
         .contains(
             new LockEvent.ValueChanged(m.index, leader, new FencingToken(1), Optional.empty()));
@@ -305,8 +305,8 @@ class LockingTest {
     m.release(x, "b", 1);
     m.release(x, "a", 1);
     m.lock(x, "c");
-    assertThat(m.machine.lock(LockName.of("b"))).isEmpty();
-    assertThat(m.machine.lock(LockName.of("a"))).isPresent();
+    assertThat(m.machine.locks().find(LockName.of("b"))).isEmpty();
+    assertThat(m.machine.locks().find(LockName.of("a"))).isPresent();
   }
 
   @Test

@@ -94,7 +94,7 @@ final class Machine {
   }
 
   List<Long> holders(String lock) {
-    return machine.lock(LockName.of(lock)).stream()
+    return machine.locks().find(LockName.of(lock)).stream()
         .flatMap(view -> view.holders().stream())
         .map(Holder::session)
         .toList();

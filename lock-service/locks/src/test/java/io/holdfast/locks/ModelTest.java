@@ -98,32 +98,33 @@ class ModelTest {
 
     private void compareState(String what) {
       machine.checkInvariants();
-      MachineCounts counts = machine.counts();
+      MachineCounts counts = machine.capacity().counts();
       assertThat(counts).as(what).isEqualTo(model.counts(counts.bytes()));
-      assertThat(machine.timedHolds())
+      assertThat(machine.timers().timedHolds())
           .as(what)
           .containsExactlyInAnyOrderElementsOf(model.timedHolds());
       if (random.nextInt(4) == 0) {
-        for (TimedHold timed : machine.timedHolds()) {
-          assertThat(machine.recordedMillis(timed.hold()))
+        for (TimedHold timed : machine.timers().timedHolds()) {
+          assertThat(machine.timers().recordedMillis(timed.hold()))
               .as(what)
               .isEqualTo(model.recordedMillis(timed.hold()));
         }
         machine
+            .timers()
             .boundedWaits()
             .forEach(
                 (request, wait) ->
-                    assertThat(machine.recordedMillis(request))
+                    assertThat(machine.timers().recordedMillis(request))
                         .as(what)
                         .isEqualTo(model.recordedMillisSince(wait.queuedAt())));
-        assertThat(machine.locks("", "", 100).locks())
+        assertThat(machine.locks().list("", "", 100).locks())
             .as(what)
             .extracting(LockView::name)
             .isEqualTo(model.lockViews().stream().map(LockView::name).toList());
         for (LockView expected : model.lockViews()) {
-          assertThat(machine.lock(expected.name())).as(what).contains(expected);
+          assertThat(machine.locks().find(expected.name())).as(what).contains(expected);
         }
-        assertThat(machine.sessions(0, 100)).as(what).isEqualTo(model.sessionViews());
+        assertThat(machine.sessions().list(0, 100)).as(what).isEqualTo(model.sessionViews());
       }
     }
 

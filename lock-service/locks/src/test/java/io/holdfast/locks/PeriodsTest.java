@@ -58,7 +58,10 @@ class PeriodsTest {
 
   private Skip skipOf(Command.Acquire acquire) {
     CommandResult answer =
-        on.machine.answer(acquire.request().session(), acquire.request().id()).orElseThrow();
+        on.machine
+            .sessions()
+            .answer(acquire.request().session(), acquire.request().id())
+            .orElseThrow();
     return ((CommandResult.Skipped) answer).skip();
   }
 
@@ -69,7 +72,7 @@ class PeriodsTest {
   }
 
   private JobRecord record() {
-    return on.machine.jobs("", "", 1).get(0).record();
+    return on.machine.jobs().list("", "", 1).get(0).record();
   }
 
   @Test
@@ -157,8 +160,8 @@ class PeriodsTest {
     }
 
     on.machine.checkInvariants();
-    assertThat(on.machine.jobCount()).isEqualTo(jobs).isBetween(500, 2_000);
-    assertThat(on.machine.counts().bytes()).isLessThanOrEqualTo(Limit.STATE_BYTES.min());
+    assertThat(on.machine.jobs().count()).isEqualTo(jobs).isBetween(500, 2_000);
+    assertThat(on.machine.capacity().counts().bytes()).isLessThanOrEqualTo(Limit.STATE_BYTES.min());
   }
 
   /** Without the check of invariants, which takes linear time. */
@@ -195,12 +198,12 @@ class PeriodsTest {
 
     LockStateMachine restored = Snapshots.restore(snapshot);
 
-    assertThat(restored.jobCount()).isEqualTo(jobs);
-    assertThat(restored.jobs("", "jobs/report-150000", 9))
-        .isEqualTo(on.machine.jobs("", "jobs/report-150000", 9));
+    assertThat(restored.jobs().count()).isEqualTo(jobs);
+    assertThat(restored.jobs().list("", "jobs/report-150000", 9))
+        .isEqualTo(on.machine.jobs().list("", "jobs/report-150000", 9));
     assertThat(restored.stateDigest()).isEqualTo(on.machine.stateDigest());
     assertThat(snapshot.length / jobs).isBetween(100, 120);
-    assertThat(restored.counts().bytes() / jobs).isBetween(950L, 1_050L);
+    assertThat(restored.capacity().counts().bytes() / jobs).isBetween(950L, 1_050L);
   }
 
   @Test
@@ -231,12 +234,12 @@ class PeriodsTest {
     long session = succeed(10);
     on.apply(ask(session, 11));
     on.apply(end(session, JOB, 2, RunOutcome.FAILED));
-    assertThat(on.machine.overdueJobs(11)).isZero();
-    assertThat(on.machine.overdueJobs(12)).isOne();
+    assertThat(on.machine.jobs().overdue(11)).isZero();
+    assertThat(on.machine.jobs().overdue(12)).isOne();
 
     succeed(12);
 
-    assertThat(on.machine.overdueJobs(13)).isZero();
+    assertThat(on.machine.jobs().overdue(13)).isZero();
   }
 
   @Test
@@ -248,6 +251,6 @@ class PeriodsTest {
 
     LockStateMachine restored = Snapshots.restore(Snapshots.bytes(on.machine));
 
-    assertThat(restored.keptBy(new HoldRef(JOB, new FencingToken(1)))).isEqualTo("test");
+    assertThat(restored.locks().keptBy(new HoldRef(JOB, new FencingToken(1)))).isEqualTo("test");
   }
 }

@@ -61,14 +61,14 @@ final class RandomCommands {
   }
 
   Command next(LockStateMachine machine, long term) {
-    sessions.removeIf(id -> machine.session(id).isEmpty() && random.nextInt(20) == 0);
-    if (machine.counts().sessions() > 7) {
+    sessions.removeIf(id -> machine.sessions().find(id).isEmpty() && random.nextInt(20) == 0);
+    if (machine.capacity().counts().sessions() > 7) {
       return new Command.CloseSession(session());
     }
     if (++count == activatedAt) {
       return new Command.Activate(CommandCodec.LEVEL_MAX);
     }
-    List<TimedHold> timed = machine.timedHolds();
+    List<TimedHold> timed = machine.timers().timedHolds();
     if (!timed.isEmpty() && random.nextInt(20) == 0) {
       HoldRef due = timed.get(random.nextInt(timed.size())).hold();
       HoldRef gone = new HoldRef(lock(), token());
@@ -76,7 +76,7 @@ final class RandomCommands {
           random.nextInt(4) == 0 ? term + 1 : term, List.of(gone, due), random.nextBoolean());
     }
     if (isActive() && random.nextInt(25) == 0) {
-      long previous = machine.timeRecordedAt() + (random.nextInt(5) == 0 ? 1 : 0);
+      long previous = machine.timers().timeRecordedAt() + (random.nextInt(5) == 0 ? 1 : 0);
       return new Command.RecordTime(previous, random.nextInt(20), random.nextInt(5_000));
     }
     if (isActive() && random.nextInt(30) == 0) {
@@ -85,7 +85,7 @@ final class RandomCommands {
     }
     if (isActive() && random.nextInt(12) == 0) {
       long session = session();
-      List<WaitView> waits = machine.waits(session);
+      List<WaitView> waits = machine.sessions().waits(session);
       return new Command.Overtake(
           session,
           waits.isEmpty()
@@ -194,7 +194,7 @@ final class RandomCommands {
   /** Usually a lock that is held, sometimes any lock. */
   private Command release(LockStateMachine machine) {
     long session = session();
-    List<HoldView> held = machine.holds(session);
+    List<HoldView> held = machine.sessions().holds(session);
     if (held.isEmpty() || random.nextInt(10) == 0) {
       return new Command.Release(request(), lock(), owner(), token());
     }
@@ -209,7 +209,7 @@ final class RandomCommands {
 
   private Command publish(LockStateMachine machine) {
     long session = session();
-    List<HoldView> held = machine.holds(session);
+    List<HoldView> held = machine.sessions().holds(session);
     LockValue value = LockValue.of(new byte[random.nextInt(10)]);
     if (held.isEmpty()) {
       return new Command.Publish(request(), lock(), owner(), token(), value);
@@ -225,7 +225,7 @@ final class RandomCommands {
 
   private RequestId waiting(LockStateMachine machine) {
     for (long session : sessions) {
-      List<WaitView> waits = machine.waits(session);
+      List<WaitView> waits = machine.sessions().waits(session);
       if (!waits.isEmpty() && random.nextBoolean()) {
         return waits.get(random.nextInt(waits.size())).request();
       }

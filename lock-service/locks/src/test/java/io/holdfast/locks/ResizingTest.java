@@ -29,9 +29,9 @@ class ResizingTest {
 
   private CommandResult resize(int limit) {
     CommandResult result = m.apply(new Command.Resize("n" + m.index, S, limit));
-    LockView before = m.machine.lock(S).orElse(null);
+    LockView before = m.machine.locks().find(S).orElse(null);
     Snapshots.restore(m.machine, Snapshots.bytes(m.machine));
-    assertThat(m.machine.lock(S).orElse(null)).isEqualTo(before);
+    assertThat(m.machine.locks().find(S).orElse(null)).isEqualTo(before);
     return result;
   }
 
@@ -57,7 +57,7 @@ class ResizingTest {
     take(x, 2, 2);
     take(y, 2, 1);
     resize(1);
-    assertThat(m.machine.waits(y).get(0).items())
+    assertThat(m.machine.sessions().waits(y).get(0).items())
         .containsExactly(new Command.Item(S, AcquireMode.semaphore(1, 1)));
   }
 
@@ -96,7 +96,7 @@ class ResizingTest {
     m.acquire(large, "s", AcquireMode.semaphore(3, 3));
     take(z, 3, 1);
     assertThat(resize(2)).isEqualTo(new Resized(S, 2, 3, 1));
-    assertThat(m.machine.answer(y, large.id()))
+    assertThat(m.machine.sessions().answer(y, large.id()))
         .contains(new CommandResult.WaitCancelled(large.id(), WaitEnd.CANCELLED));
     assertThat(m.holders("s")).containsExactly(x, z);
   }
@@ -113,8 +113,8 @@ class ResizingTest {
         .isEqualTo(new Queued(0));
     m.apply(asThread(m.next(y), "t", S, one));
     assertThat(resize(1)).isEqualTo(new Resized(S, 1, 2, 1));
-    assertThat(m.machine.waits(z)).isEmpty();
-    assertThat(m.machine.waits(y)).hasSize(1);
+    assertThat(m.machine.sessions().waits(z)).isEmpty();
+    assertThat(m.machine.sessions().waits(y)).hasSize(1);
   }
 
   @Test
@@ -135,7 +135,7 @@ class ResizingTest {
     CommandResult answer = m.apply(first);
     resize(2);
     assertThat(m.apply(first)).isEqualTo(new CommandResult.Repeated(answer));
-    assertThat(m.machine.lock(S).orElseThrow().semaphoreLimit()).isEqualTo(2);
+    assertThat(m.machine.locks().find(S).orElseThrow().semaphoreLimit()).isEqualTo(2);
   }
 
   @Test
@@ -155,7 +155,7 @@ class ResizingTest {
     old.apply(new Command.Activate(Feature.RESIZING.level() - 1));
     assertThat(old.apply(new Command.Resize("n", S, 2)))
         .isInstanceOf(CommandResult.Malformed.class);
-    assertThat(old.machine.lock(S)).isEmpty();
+    assertThat(old.machine.locks().find(S)).isEmpty();
   }
 
   @Test
@@ -168,6 +168,7 @@ class ResizingTest {
     }
     assertThat(resize(1)).isEqualTo(new Resized(S, 1, 2, waiters / 2));
     resize(waiters);
-    assertThat(m.machine.lock(S).orElseThrow().holderCount()).isEqualTo(1 + waiters - waiters / 2);
+    assertThat(m.machine.locks().find(S).orElseThrow().holderCount())
+        .isEqualTo(1 + waiters - waiters / 2);
   }
 }

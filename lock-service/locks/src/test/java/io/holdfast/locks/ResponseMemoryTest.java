@@ -96,7 +96,7 @@ class ResponseMemoryTest {
   }
 
   private long bytes() {
-    return on.machine.counts().bytes();
+    return on.machine.capacity().counts().bytes();
   }
 
   @ParameterizedTest
@@ -105,7 +105,7 @@ class ResponseMemoryTest {
     List<Replica> all = replicas("app", form, 40, 300);
 
     assertThat(bytes()).isBetween(LIMIT - 4_096, LIMIT);
-    assertThat(on.machine.usage("app").bytes()).isLessThan(40 * 1_200);
+    assertThat(on.machine.capacity().usage("app").bytes()).isLessThan(40 * 1_200);
     Snapshots.restore(on.machine, Snapshots.bytes(on.machine));
     for (Replica it : all) {
       assertThat(on.apply(it.acquire(it.requests - 1))).isInstanceOf(CommandResult.Repeated.class);
@@ -127,7 +127,7 @@ class ResponseMemoryTest {
     replicas("app", form, 2_000, 1_500);
 
     assertThat(bytes()).isLessThanOrEqualTo(quarterOfDefaultHeap);
-    assertThat(on.machine.usage("app").bytes()).isLessThan(2_000 * 1_200);
+    assertThat(on.machine.capacity().usage("app").bytes()).isLessThan(2_000 * 1_200);
     new Replica("app", form).lockAndRelease();
   }
 
@@ -229,13 +229,13 @@ class ResponseMemoryTest {
   @Test
   void lostHoldsCountTowardsNoShare() {
     Replica replica = new Replica("app", Form.NUMBER);
-    long before = on.machine.usage("app").bytes();
+    long before = on.machine.capacity().usage("app").bytes();
     CommandResult.Granted grant = (CommandResult.Granted) on.apply(replica.acquire(2));
 
     on.apply(new Command.ForceRelease("nonce", grant.lock()));
 
-    assertThat(on.machine.lostHolds(replica.session).holds()).hasSize(1);
-    assertThat(on.machine.usage("app").bytes()).isEqualTo(before);
+    assertThat(on.machine.sessions().lostHolds(replica.session).holds()).hasSize(1);
+    assertThat(on.machine.capacity().usage("app").bytes()).isEqualTo(before);
   }
 
   @Test

@@ -46,7 +46,7 @@ class RetentionTest {
     }
     Machine restored = new Machine(Snapshots.restore(Snapshots.bytes(m.machine)));
     assertThat(restored.machine.stateDigest()).isEqualTo(m.machine.stateDigest());
-    assertThat(restored.machine.counts()).isEqualTo(m.machine.counts());
+    assertThat(restored.machine.capacity().counts()).isEqualTo(m.machine.capacity().counts());
     restored.index = m.index;
     m = restored;
   }
@@ -107,9 +107,9 @@ class RetentionTest {
     assertThat(m.apply(publish)).isInstanceOf(RequestTooOld.class);
     otherKeys(Limits.FORGOTTEN_KEYS_MAX - 1);
     assertThat(m.apply(publish)).isInstanceOf(RequestTooOld.class);
-    long bytes = m.machine.counts().bytes();
+    long bytes = m.machine.capacity().counts().bytes();
     otherKeys(1);
-    assertThat(m.machine.counts().bytes()).isEqualTo(bytes);
+    assertThat(m.machine.capacity().counts().bytes()).isEqualTo(bytes);
     assertThat(m.apply(publish)).isEqualTo(first);
   }
 
@@ -120,11 +120,11 @@ class RetentionTest {
     Command release = release(key("k"), "a", 1);
     CommandResult first = m.apply(release);
     others(WINDOW, RetentionTest::generated);
-    long bytes = m.machine.counts().bytes();
+    long bytes = m.machine.capacity().counts().bytes();
     others(2 * WINDOW, RetentionTest::generated);
-    assertThat(m.machine.counts().bytes()).isEqualTo(bytes);
+    assertThat(m.machine.capacity().counts().bytes()).isEqualTo(bytes);
     assertThat(m.apply(release)).isEqualTo(new Repeated(first));
-    assertThat(m.machine.answer(session, generated(others))).isPresent();
+    assertThat(m.machine.sessions().answer(session, generated(others))).isPresent();
   }
 
   @Test
@@ -134,7 +134,7 @@ class RetentionTest {
     CommandResult first = m.acquire(key("k"), "a", AcquireMode.exclusive());
     fillState();
     otherKeys(5_000);
-    assertThat(m.machine.counts().bytes()).isLessThan((1 << 20) + 8_192);
+    assertThat(m.machine.capacity().counts().bytes()).isLessThan((1 << 20) + 8_192);
     assertThat(m.acquire(key("k"), "a", AcquireMode.exclusive())).isEqualTo(new Repeated(first));
     assertThat(m.apply(release(key("other-4800"), "none", 1))).isInstanceOf(RequestTooOld.class);
   }
@@ -147,9 +147,9 @@ class RetentionTest {
     otherKeys(2);
     fillState();
     others(WINDOW, RetentionTest::generated);
-    assertThat(m.machine.answer(session, generated(3))).isEmpty();
-    assertThat(m.machine.answer(session, generated(others))).isPresent();
-    assertThat(m.machine.answer(session, RequestId.of("other-1"))).isPresent();
+    assertThat(m.machine.sessions().answer(session, generated(3))).isEmpty();
+    assertThat(m.machine.sessions().answer(session, generated(others))).isPresent();
+    assertThat(m.machine.sessions().answer(session, RequestId.of("other-1"))).isPresent();
   }
 
   @Test
@@ -174,7 +174,7 @@ class RetentionTest {
     assertThat(m.acquire(key("k"), "a", AcquireMode.shared()))
         .isInstanceOf(CommandResult.Granted.class);
     m.apply(new Command.ForceRelease("n", LockName.of("a")));
-    assertThat(m.machine.lostHolds(session).holds()).isEmpty();
+    assertThat(m.machine.sessions().lostHolds(session).holds()).isEmpty();
   }
 
   @Test
@@ -188,10 +188,10 @@ class RetentionTest {
     m.apply(new Command.EndHolds(1, List.of(new HoldRef(LockName.of("b"), new FencingToken(1)))));
     otherKeys(0);
     LostHold expired = new LostHold("b", 1, Revocation.HOLD_EXPIRED);
-    assertThat(m.machine.lostHolds(session).holds())
+    assertThat(m.machine.sessions().lostHolds(session).holds())
         .containsExactly(new LostHold("a", 1, Revocation.FORCED), expired);
     m.apply(release(key("k"), "a", 1));
-    assertThat(m.machine.lostHolds(session).holds()).containsExactly(expired);
+    assertThat(m.machine.sessions().lostHolds(session).holds()).containsExactly(expired);
   }
 
   @Test
@@ -202,7 +202,7 @@ class RetentionTest {
     }
     m.apply(new Command.ForceRelease("n", LockName.of("a")));
     otherKeys(0);
-    LostHolds lost = m.machine.lostHolds(session);
+    LostHolds lost = m.machine.sessions().lostHolds(session);
     assertThat(lost.holds())
         .hasSize(Limits.LOST_HOLDS_MAX)
         .startsWith(new LostHold("a", 4, Revocation.FORCED));

@@ -38,7 +38,7 @@ class TriesTest {
   /** An acquire of one lock asks for a cached hold, unless it is a semaphore. */
   private CommandResult ask(long thread, AcquireMode mode, long waitMillis, String... locks) {
     List<HoldRef> using =
-        m.machine.holds(thread).stream()
+        m.machine.sessions().holds(thread).stream()
             .filter(it -> it.holder().cached())
             .map(it -> new HoldRef(it.lock(), it.holder().token()))
             .toList();
@@ -57,8 +57,11 @@ class TriesTest {
   private void endTries() {
     record Try(long thread, RequestId id, long queuedAt) {}
     threads.stream()
-        .flatMap(t -> m.machine.waits(t).stream().map(w -> new Try(t, w.request(), w.queuedAt())))
-        .filter(it -> m.machine.isTrying(it.thread(), it.id()))
+        .flatMap(
+            t ->
+                m.machine.sessions().waits(t).stream()
+                    .map(w -> new Try(t, w.request(), w.queuedAt())))
+        .filter(it -> m.machine.sessions().isTrying(it.thread(), it.id()))
         .sorted(Comparator.comparingLong(Try::queuedAt))
         .toList()
         .forEach(
@@ -68,11 +71,12 @@ class TriesTest {
   }
 
   private boolean waits(long thread) {
-    return !m.machine.waits(thread).isEmpty();
+    return !m.machine.sessions().waits(thread).isEmpty();
   }
 
   private void releaseAll(long thread) {
     m.machine
+        .sessions()
         .holds(thread)
         .forEach(it -> m.release(thread, it.lock().value(), it.holder().token().value()));
   }

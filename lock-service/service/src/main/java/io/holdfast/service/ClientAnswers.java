@@ -73,7 +73,7 @@ final class ClientAnswers {
       subscriptions.resetHolds(session, displaced);
     }
     boolean isOutdated = context.appliedIndex() > index;
-    return isOutdated && context.machine().session(session).isPresent()
+    return isOutdated && context.machine().sessions().find(session).isPresent()
         ? queries.answer(new Request.Attach(session), context.appliedIndex())
         : confirmed;
   }

@@ -25,7 +25,7 @@ final class ClusterView {
   private ClusterView() {}
 
   static Reply welcome(PeerContext context) {
-    LimitsInForce limits = context.machine().limits();
+    LimitsInForce limits = context.machine().capacity().limits();
     PeerServiceSettings.Told told = context.settings().told();
     return new Reply.Welcome(
         context.self().toString(),

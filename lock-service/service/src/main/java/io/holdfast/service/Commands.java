@@ -139,7 +139,7 @@ final class Commands {
   }
 
   private static Command build(Call call, long session, PeerContext context) {
-    LimitsInForce limits = context.machine().limits();
+    LimitsInForce limits = context.machine().capacity().limits();
     boolean ownerAsWaiter = context.settings().ownerAsWaiter();
     boolean hasHistory = Feature.JOB_HISTORY.isIn(context.machine().level());
     Request request = call.request();

@@ -56,7 +56,7 @@ final class CommonSettings {
    * follower would count as behind the leader until it has applied a later command.
    */
   private void proposeNoChange() {
-    long sessions = context.machine().limits().get(Limit.SESSIONS);
+    long sessions = context.machine().capacity().limits().get(Limit.SESSIONS);
     proposer.propose(
         new Command.Configure(List.of(new Command.Setting(Limit.SESSIONS, sessions))),
         failure -> {});
@@ -72,7 +72,7 @@ final class CommonSettings {
               boolean isKnown =
                   CommandCodec.levelOf(new Command.Configure(List.of(setting)))
                       <= context.machine().level();
-              if (isKnown && context.machine().limits().get(limit) != value) {
+              if (isKnown && context.machine().capacity().limits().get(limit) != value) {
                 changed.add(setting);
               }
             });
@@ -87,7 +87,7 @@ final class CommonSettings {
    */
   private Map<Limit, Long> wantedLimits() {
     Map<Limit, Long> wanted = new TreeMap<>(context.settings().limits());
-    long inherited = context.machine().limits().get(Limit.TTL_CEILING_MILLIS);
+    long inherited = context.machine().capacity().limits().get(Limit.TTL_CEILING_MILLIS);
     long ceiling = wanted.getOrDefault(Limit.TTL_CEILING_MILLIS, inherited);
     wanted.computeIfPresent(Limit.TTL_FLOOR_MILLIS, (limit, floor) -> Math.min(floor, ceiling));
     return wanted;

@@ -46,7 +46,7 @@ final class DeferredAcquires {
     }
     LockName lock = LockName.of(acquire.lock());
     // The release of a cached hold cannot come first: this request causes it.
-    if (!context.machine().isTaken(lock) || context.machine().isCached(lock)) {
+    if (!context.machine().locks().isTaken(lock) || context.machine().locks().isCached(lock)) {
       return false;
     }
     deferred.add(new Deferred(call, session, lock));
@@ -64,7 +64,7 @@ final class DeferredAcquires {
     lockFreed = false;
     LockStateMachine machine = context.machine();
     return (looks
-            && deferred.items().stream().anyMatch(acquire -> !machine.isTaken(acquire.lock())))
+            && deferred.items().stream().anyMatch(acquire -> !machine.locks().isTaken(acquire.lock())))
         || untilDueNanos() <= 0;
   }
 

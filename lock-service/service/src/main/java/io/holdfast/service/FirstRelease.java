@@ -28,11 +28,11 @@ final class FirstRelease {
     LockStateMachine machine = context.machine();
     if (meant instanceof Command.ForceRelease force) {
       return machine
-          .forcedBefore(formerNonce(call))
+          .olderPeers().forcedBefore(formerNonce(call))
           .filter(answer -> answer.lock().equals(force.lock()))
           .map(CommandResult.Repeated::new);
     }
-    return machine.doneBefore(meant);
+    return machine.olderPeers().doneBefore(meant);
   }
 
   /** The command in the form that the log needs now. */
@@ -47,7 +47,7 @@ final class FirstRelease {
       // The first attempt may follow the entry that raises the level, and not be applied yet.
       return isFree || inFlight.contains(former) ? former : force;
     }
-    return machine.worded(meant, inFlight);
+    return machine.olderPeers().worded(meant, inFlight);
   }
 
   /** The first release remembers a forced release under the request id alone. */
@@ -56,7 +56,7 @@ final class FirstRelease {
   }
 
   private boolean isUsed(String nonce) {
-    return context.machine().forcedBefore(nonce).isPresent()
+    return context.machine().olderPeers().forcedBefore(nonce).isPresent()
         || inFlight.stream()
             .anyMatch(
                 it -> it instanceof Command.ForceRelease force && force.nonce().equals(nonce));

@@ -46,7 +46,7 @@ final class JobListing {
   Reply page(long appliedIndex) {
     JobFilter filter = Objects.requireNonNullElse(ask.filter(), UNFILTERED);
     Map<JobState, Integer> counts = new EnumMap<>(JobState.class);
-    Iterator<JobHandle> jobs = machine.jobHandles(ask.prefix(), ask.after());
+    Iterator<JobHandle> jobs = machine.jobs().handles(ask.prefix(), ask.after());
     String last = "";
     boolean isFull = false;
     for (int left = JobFilter.LOOKED_AT_MAX;

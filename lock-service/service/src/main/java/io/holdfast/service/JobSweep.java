@@ -22,7 +22,7 @@ final class JobSweep {
 
   /** Judges the next slice, and returns whether it was the last. */
   boolean advance(LockStateMachine machine, long wallMillis, int jobsMax) {
-    Iterator<JobHandle> jobs = machine.jobHandles("", after);
+    Iterator<JobHandle> jobs = machine.jobs().handles("", after);
     for (int left = jobsMax; left > 0 && jobs.hasNext(); left--) {
       JobHealth job = jobs.next().health(wallMillis);
       after = job.lock().value();

@@ -113,7 +113,7 @@ final class LeaderDeadlines {
         break;
       }
       due.addAll(next);
-      ends += 1 + context.machine().session(next.get(0)).map(LeaderDeadlines::endsWith).orElse(0);
+      ends += 1 + context.machine().sessions().find(next.get(0)).map(LeaderDeadlines::endsWith).orElse(0);
     }
     return due;
   }

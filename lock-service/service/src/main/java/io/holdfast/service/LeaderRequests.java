@@ -106,7 +106,7 @@ final class LeaderRequests {
 
   private void watchPageAfter(long session) {
     int pageSize = context.sizeOf(Batch.SESSIONS_ADOPTED);
-    List<SessionView> page = context.machine().sessions(session, pageSize);
+    List<SessionView> page = context.machine().sessions().list(session, pageSize);
     page.forEach(this::watchIfNew);
     watchedUpTo = page.size() < pageSize ? ALL_WATCHED : page.get(page.size() - 1).id();
   }
@@ -194,7 +194,7 @@ final class LeaderRequests {
 
   private void keepAlive(Call call) {
     long session = call.request().session();
-    Optional<SessionView> known = context.machine().session(session);
+    Optional<SessionView> known = context.machine().sessions().find(session);
     known.ifPresent(this::watchIfNew);
     if (known.map(view -> isOwn(call, view)).orElse(false)) {
       clock.touch(session);
@@ -202,7 +202,7 @@ final class LeaderRequests {
     confirmedSoon(
         call,
         () -> {
-          Optional<SessionView> view = context.machine().session(session);
+          Optional<SessionView> view = context.machine().sessions().find(session);
           if (view.isEmpty() || !clock.isLive(session)) {
             if (!call.request().isProbe()) {
               context.metrics().add(PeerCounter.KEEP_ALIVES_REFUSED);
@@ -218,7 +218,7 @@ final class LeaderRequests {
   }
 
   private Reply keptAlive(SessionView session) {
-    LostHolds lost = context.machine().lostHolds(session.id());
+    LostHolds lost = context.machine().sessions().lostHolds(session.id());
     return new Reply.KeptAlive(
         session.id(), session.ttlMillis(), context.appliedIndex(), lost.holds(), lost.omitted());
   }
@@ -230,7 +230,7 @@ final class LeaderRequests {
         () -> {
           context.metrics().add(PeerCounter.READS_LINEARIZABLE);
           if (call.request() instanceof Request.Attach attach) {
-            Optional<SessionView> view = context.machine().session(attach.session());
+            Optional<SessionView> view = context.machine().sessions().find(attach.session());
             if (view.isPresent() && !isOwn(call, view.get())) {
               finish(call, foreign(attach.session()));
               return;
@@ -244,7 +244,7 @@ final class LeaderRequests {
   private void write(Call call) {
     long session = call.request().session();
     if (session != 0) {
-      Optional<SessionView> view = context.machine().session(session);
+      Optional<SessionView> view = context.machine().sessions().find(session);
       if (view.isPresent() && !isOwn(call, view.get()) && !isAdministratorsEnd(call)) {
         finish(call, foreign(session));
         return;
@@ -290,7 +290,7 @@ final class LeaderRequests {
     confirmed(
         call,
         () -> {
-          if (context.machine().session(session).isPresent()) {
+          if (context.machine().sessions().find(session).isPresent()) {
             write(call);
           } else if (call.request() instanceof Request.CloseSession) {
             finish(call, replies.of(call.request(), session, closeOfAbsent(session)));
@@ -303,7 +303,7 @@ final class LeaderRequests {
 
   /** Not through the log, where another principal's opening with this id may come first. */
   private CommandResult closeOfAbsent(long session) {
-    SessionEnd end = context.machine().sessionEnd(session).orElse(null);
+    SessionEnd end = context.machine().sessions().sessionEnd(session).orElse(null);
     if (end == null) {
       return new CommandResult.UnknownSession(session);
     }
@@ -314,14 +314,14 @@ final class LeaderRequests {
 
   private void acquireWithNewSession(Call call) {
     proposeDeferred();
-    Command opening = Commands.openingFor(call, context.machine().limits());
+    Command opening = Commands.openingFor(call, context.machine().capacity().limits());
     admit(call, opening, () -> open(call, opening));
   }
 
   private void open(Call call, Command opening) {
     propose(
         call,
-        context.machine().worded(opening),
+        context.machine().olderPeers().worded(opening),
         (id, result) -> {
           if (!(answerOf(result) instanceof CommandResult.SessionOpened opened)) {
             finish(call, replies.of(call.request(), 0, result));
@@ -353,7 +353,7 @@ final class LeaderRequests {
   private void proposeNow(Call call, long session) {
     LockStateMachine machine = context.machine();
     Command meant = Commands.of(call, session, context);
-    if (machine.missesHoldOf(meant)) {
+    if (machine.olderPeers().missesHoldOf(meant)) {
       confirmed(call, () -> proposeNow(call, session, meant));
     } else {
       proposeNow(call, session, meant);
@@ -376,7 +376,7 @@ final class LeaderRequests {
   private void admit(Call call, Command command, Runnable then) {
     Optional<CommandResult> end =
         command instanceof Command.OpenSession opening
-            ? context.machine().endOf(opening)
+            ? context.machine().sessions().endOf(opening)
             : Optional.empty();
     if (end.isPresent()) {
       finish(call, replies.of(call.request(), 0, end.get()));
@@ -398,7 +398,7 @@ final class LeaderRequests {
           periods.applied(result);
           Reply reply = replies.of(call.request(), session, result);
           if (reply instanceof Reply.Failed failed && failed.error() == ErrorCode.DEADLOCK) {
-            reply = failed.withCycleWait(context.machine().cycleWaitMillis(meant));
+            reply = failed.withCycleWait(context.machine().locks().cycleWaitMillis(meant));
           }
           RequestRef acquire = Commands.acquireOf(call.request());
           if (acquire != null && isInVain(result, reply)) {
@@ -431,7 +431,7 @@ final class LeaderRequests {
   private void closeIfOpenedFor(RequestRef acquire) {
     boolean isUnused =
         Commands.nonceOf(acquire)
-            .map(nonce -> context.machine().isUnused(acquire.session(), nonce))
+            .map(nonce -> context.machine().sessions().isUnused(acquire.session(), nonce))
             .orElse(false);
     if (!isUnused || !context.isReady()) {
       return;
@@ -448,7 +448,7 @@ final class LeaderRequests {
    */
   private boolean isExpiring(long session) {
     return context.isReady()
-        && context.machine().session(session).isPresent()
+        && context.machine().sessions().find(session).isPresent()
         && clock.isWatched(session)
         && !clock.touch(session);
   }

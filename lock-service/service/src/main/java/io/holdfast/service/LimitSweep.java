@@ -16,7 +16,7 @@ final class LimitSweep implements UsageVisitor {
 
   LimitSweep(PeerContext context) {
     this.context = context;
-    this.scan = context.machine().scanUsage(this);
+    this.scan = context.machine().capacity().scanUsage(this);
   }
 
   /** Looks at the next slice, and publishes the result after the last. */
@@ -31,7 +31,7 @@ final class LimitSweep implements UsageVisitor {
                   .orFuller(watches.largestShare("watches")));
       fullestLimit = LimitUse.NONE;
       fullestShare = LimitUse.NONE;
-      scan = context.machine().scanUsage(this);
+      scan = context.machine().capacity().scanUsage(this);
     }
   }
 
@@ -58,6 +58,6 @@ final class LimitSweep implements UsageVisitor {
   }
 
   private long all(Limit limit) {
-    return context.machine().limits().get(limit);
+    return context.machine().capacity().limits().get(limit);
   }
 }

@@ -157,7 +157,7 @@ final class PeerContext {
   void measure(NodeStatus status) {
     builds.announceIfDue(status.configuration().members().keySet());
     appliedTimes.note(appliedIndex, nowNanos);
-    MachineCounts counts = machine.counts();
+    MachineCounts counts = machine.capacity().counts();
     metrics.set(PeerGauge.TERM, status.term());
     metrics.set(PeerGauge.IS_LEADER, ready ? 1 : 0);
     metrics.set(PeerGauge.COMMIT_INDEX, status.commitIndex());
@@ -167,18 +167,18 @@ final class PeerContext {
     metrics.set(PeerGauge.FEATURE_LEVEL_SUPPORTED, io.holdfast.api.Limits.FEATURE_LEVEL);
     metrics.set(PeerGauge.SESSIONS, counts.sessions());
     metrics.set(PeerGauge.LOCKS, counts.locks());
-    metrics.set(PeerGauge.HOLDS_CACHED, machine.cachedHolds());
+    metrics.set(PeerGauge.HOLDS_CACHED, machine.locks().cachedHolds());
     metrics.set(PeerGauge.STATE_BYTES, counts.bytes());
     if (Math.abs(nowNanos - contentionScanNanos) >= CONTENTION_SCAN_NANOS) {
       contentionScanNanos = nowNanos;
-      metrics.set(PeerGauge.JOBS, machine.jobCount());
-      metrics.set(PeerGauge.JOBS_OVERDUE, machine.overdueJobs(wallMillis()));
+      metrics.set(PeerGauge.JOBS, machine.jobs().count());
+      metrics.set(PeerGauge.JOBS_OVERDUE, machine.jobs().overdue(wallMillis()));
       int reserve = settings.periods().reservePercent();
-      metrics.set(PeerGauge.JOBS_CAPACITY_PERCENT, machine.jobCapacityPercent(reserve));
+      metrics.set(PeerGauge.JOBS_CAPACITY_PERCENT, machine.jobs().capacityPercent(reserve));
       if (jobSweep == null) {
         jobSweep = new JobSweep();
       }
-      OptionalLong oldest = machine.oldestContendedGrant();
+      OptionalLong oldest = machine.locks().oldestContendedGrant();
       metrics.set(
           PeerGauge.CONTENDED_HOLD_MILLIS,
           oldest.isPresent() ? millisSince(oldest.getAsLong()) : 0);

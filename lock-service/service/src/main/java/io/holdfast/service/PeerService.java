@@ -382,7 +382,7 @@ public final class PeerService implements EventLoop {
 
   private void endTurn() {
     context.clearNodeAsked();
-    limits = context.machine().limits();
+    limits = context.machine().capacity().limits();
     tellLeader();
     admission.endTurn();
     calls.endTurn();
@@ -714,7 +714,7 @@ public final class PeerService implements EventLoop {
       if (freed.cause() == LockEvent.FreeCause.FORCED) {
         Holder holder = freed.holder().seen(0, ShortText.of(freed.client().description()));
         String principal =
-            context.machine().session(holder.session()).map(SessionView::principal).orElse("");
+            context.machine().sessions().find(holder.session()).map(SessionView::principal).orElse("");
         boolean replayed = context.node().core().isReplayed(entry);
         context
             .settings()

@@ -102,12 +102,12 @@ final class PendingTries {
       return;
     }
     long session = pending.request().session();
-    Optional<CommandResult> answer = context.machine().answer(session, pending.request().id());
+    Optional<CommandResult> answer = context.machine().sessions().answer(session, pending.request().id());
     if (answer.isPresent()) {
       if (!(answer.get() instanceof CommandResult.Queued)) {
         answer(pending, answer.get());
       }
-    } else if (context.machine().session(session).isPresent()) {
+    } else if (context.machine().sessions().find(session).isPresent()) {
       finish(pending, Refusals.outcomeUnknown("the response is no longer stored"));
     } else {
       // The leader closes a session that was opened for a try when the try is refused.

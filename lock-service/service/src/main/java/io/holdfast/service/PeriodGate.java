@@ -98,10 +98,10 @@ final class PeriodGate {
     }
     return Commands.opensItsSession(call.request())
         ? Commands.nonceOf(acquire)
-            .flatMap(nonce -> context.machine().sessionOpenedBy(call.principal(), nonce))
-            .flatMap(session -> context.machine().answer(session, acquire.id()))
+            .flatMap(nonce -> context.machine().sessions().sessionOpenedBy(call.principal(), nonce))
+            .flatMap(session -> context.machine().sessions().answer(session, acquire.id()))
             .isPresent()
-        : context.machine().answer(acquire.session(), acquire.id()).isPresent();
+        : context.machine().sessions().answer(acquire.session(), acquire.id()).isPresent();
   }
 
   /** Follows the results of the leader's proposals. */

@@ -87,13 +87,13 @@ final class Queries {
   }
 
   private List<Grant> holds(long session) {
-    return machine.holds(session).stream()
+    return machine.sessions().holds(session).stream()
         .map(held -> new Grant(held.lock().value(), held.holder().token().value()))
         .toList();
   }
 
   private Reply attach(Request.Attach ask) {
-    Optional<SessionView> session = machine.session(ask.session());
+    Optional<SessionView> session = machine.sessions().find(ask.session());
     if (session.isPresent()) {
       boolean tell = session.get().holds() <= io.holdfast.api.Limits.HOLDS_TOLD_MAX;
       return new Reply.Attached(ask.session(), tell ? holds(ask.session()) : null);
@@ -103,8 +103,8 @@ final class Queries {
 
   private Reply check(Request.Check ask) {
     LockName name = LockName.of(ask.lock());
-    Optional<LockView> lock = machine.lock(name);
-    boolean current = machine.isCurrent(name, new FencingToken(ask.token()));
+    Optional<LockView> lock = machine.locks().find(name);
+    boolean current = machine.locks().isCurrent(name, new FencingToken(ask.token()));
     return new Reply.Checked(
         current,
         lock.map(LockView::lastToken).orElse(0L),
@@ -113,7 +113,7 @@ final class Queries {
 
   private Reply lock(Request.GetLock ask, long appliedIndex) {
     return machine
-        .lock(LockName.of(ask.lock()))
+        .locks().find(LockName.of(ask.lock()))
         .map(view -> state(view, appliedIndex))
         .orElseGet(
             () ->
@@ -135,9 +135,9 @@ final class Queries {
   private Reply locks(Request.ListLocks ask, long appliedIndex) {
     LockList found =
         switch (ask.order()) {
-          case NAME -> machine.locks(ask.prefix(), ask.after(), ask.max());
-          case WAITING -> machine.longestQueues(ask.prefix(), ask.max());
-          case HELD -> machine.longestHeld(ask.prefix(), ask.max());
+          case NAME -> machine.locks().list(ask.prefix(), ask.after(), ask.max());
+          case WAITING -> machine.locks().longestQueues(ask.prefix(), ask.max());
+          case HELD -> machine.locks().longestHeld(ask.prefix(), ask.max());
         };
     List<LockRow> rows = new ArrayList<>();
     int characters = 0;
@@ -174,9 +174,9 @@ final class Queries {
   }
 
   private Reply session(Request.GetSession ask, long appliedIndex) {
-    Optional<SessionView> session = machine.session(ask.id());
+    Optional<SessionView> session = machine.sessions().find(ask.id());
     if (session.isEmpty()) {
-      String how = machine.sessionEnd(ask.id()).map(Replies::ended).orElse("is not open");
+      String how = machine.sessions().sessionEnd(ask.id()).map(Replies::ended).orElse("is not open");
       return Reply.Failed.of(
           ErrorCode.SESSION_EXPIRED,
           "session",
@@ -185,13 +185,13 @@ final class Queries {
     }
     return new Reply.SessionState(
         row(session.get()),
-        machine.newestHolds(ask.id(), LockView.LISTED_MAX).stream()
+        machine.sessions().newestHolds(ask.id(), LockView.LISTED_MAX).stream()
             .map(
                 held ->
                     new Reply.HeldLock(
                         held.lock().value(), replies.holder(held.lock(), held.holder())))
             .toList(),
-        machine.waits(ask.id()).stream()
+        machine.sessions().waits(ask.id()).stream()
             .flatMap(wait -> awaited(ask.id(), wait))
             .limit(LockView.LISTED_MAX)
             .toList(),
@@ -209,7 +209,7 @@ final class Queries {
   }
 
   private Reply sessions(Request.ListSessions ask, long appliedIndex) {
-    List<SessionView> found = machine.sessions(ask.after(), ask.max() + 1);
+    List<SessionView> found = machine.sessions().list(ask.after(), ask.max() + 1);
     boolean more = found.size() > ask.max();
     List<SessionRow> rows = found.stream().limit(ask.max()).map(Queries::row).toList();
     return new Reply.SessionPage(rows, more, appliedIndex);

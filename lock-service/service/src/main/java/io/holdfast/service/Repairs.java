@@ -25,7 +25,7 @@ final class Repairs {
       String nonce, Request.RepairJob ask, LockStateMachine machine, long nowMillis) {
     LockName lock = LockName.of(ask.lock());
     JobTimeline timeline =
-        machine.job(lock).map(job -> JobTimeline.of(job, nowMillis)).orElse(null);
+        machine.jobs().find(lock).map(job -> JobTimeline.of(job, nowMillis)).orElse(null);
     PeriodEntry entry =
         timeline == null
             ? null

@@ -220,13 +220,13 @@ final class Replies {
   }
 
   boolean mayCache(CommandResult.Granted granted) {
-    return context.machine().mayCache(granted.lock(), granted.token());
+    return context.machine().locks().mayCache(granted.lock(), granted.token());
   }
 
   /** False for a request that waits and is only polled with a wait of 0. */
   private boolean isTrying(Request request, long session) {
     RequestId id = request.requestId();
-    return request.waitMillis() == 0 && id != null && context.machine().isTrying(session, id);
+    return request.waitMillis() == 0 && id != null && context.machine().sessions().isTrying(session, id);
   }
 
   /** Whether all these holds stand, as far as this peer has applied the log. */
@@ -234,7 +234,7 @@ final class Replies {
     return grants.stream()
         .allMatch(
             it ->
-                context.machine().isCurrent(LockName.of(it.lock()), new FencingToken(it.token())));
+                context.machine().locks().isCurrent(LockName.of(it.lock()), new FencingToken(it.token())));
   }
 
   /**
@@ -542,13 +542,13 @@ final class Replies {
     HoldRef hold = new HoldRef(lock, holder.token());
     return holder.seen(
         heldMillis,
-        client.isEmpty() ? context.machine().keptBy(hold) : client,
+        client.isEmpty() ? context.machine().locks().keptBy(hold) : client,
         keeps.leftMillis(hold));
   }
 
   /** Nothing if the session has ended. */
   private String clientOf(long session) {
-    return context.machine().session(session).map(view -> ShortText.of(view.metadata())).orElse("");
+    return context.machine().sessions().find(session).map(view -> ShortText.of(view.metadata())).orElse("");
   }
 
   /** Names the present holder if the skip names no run. One that is no attempt gets no period. */
@@ -558,7 +558,7 @@ final class Replies {
       return skip;
     }
     Run last =
-        context.machine().job(LockName.of(lock)).map(it -> it.record().lastAttempt()).orElse(null);
+        context.machine().jobs().find(LockName.of(lock)).map(it -> it.record().lastAttempt()).orElse(null);
     if (last != null && last.outcome() == RunOutcome.RUNNING) {
       return skip.by(last);
     }
@@ -581,7 +581,7 @@ final class Replies {
   List<Holder> holdersOf(String lock) {
     return context
         .machine()
-        .lock(LockName.of(lock))
+        .locks().find(LockName.of(lock))
         .map(view -> view.holders().stream().limit(CommandResult.HOLDERS_MAX).toList())
         .map(first -> holders(LockName.of(lock), first))
         .orElse(List.of());

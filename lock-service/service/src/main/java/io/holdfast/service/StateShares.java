@@ -178,7 +178,7 @@ final class StateShares {
       List<Command.Item> locks,
       boolean mayWait,
       Runnable then) {
-    String client = context.machine().clientOf(request.session());
+    String client = context.machine().sessions().clientOf(request.session());
     return new Wish(call, command, client, request, locks, mayWait, then);
   }
 
@@ -192,7 +192,7 @@ final class StateShares {
     if (isKnown(wish)) {
       return null;
     }
-    Usage usage = context.machine().usage(client);
+    Usage usage = context.machine().capacity().usage(client);
     Reply.Failed refusal = refusal(client, usage.bytes(), 1, Limit.STATE_BYTES, "bytes of state");
     if (refusal == null && wish.request() == null) {
       refusal = refusal(client, usage.sessions(), underWay + 1, Limit.SESSIONS, "sessions");
@@ -200,10 +200,10 @@ final class StateShares {
     int newLocks = 0;
     for (int at = 0; refusal == null && at < wish.locks().size(); at++) {
       Command.Item item = wish.locks().get(at);
-      Usage.OfLock has = context.machine().usage(client, item.lock());
+      Usage.OfLock has = context.machine().capacity().usage(client, item.lock());
       newLocks += has.isNothing() ? 1 : 0;
       // A try queues behind a cached hold, also behind one whose grant is still in flight.
-      if (wish.mayWait() || underWay > 0 || context.machine().isCached(item.lock())) {
+      if (wish.mayWait() || underWay > 0 || context.machine().locks().isCached(item.lock())) {
         String places = "waiters for one lock";
         refusal = refusal(client, has.places(), underWay + 1, Limit.WAITERS_PER_LOCK, places);
       }
@@ -222,13 +222,13 @@ final class StateShares {
     return request == null
         ? context
             .machine()
-            .knowsOpening(wish.call().principal(), ((Command.OpenSession) wish.command()).nonce())
-        : context.machine().answer(request.session(), request.id()).isPresent();
+            .sessions().knowsOpening(wish.call().principal(), ((Command.OpenSession) wish.command()).nonce())
+        : context.machine().sessions().answer(request.session(), request.id()).isPresent();
   }
 
   private Reply.@Nullable Failed refusal(
       String client, long has, int more, Limit limit, String what) {
-    long all = context.machine().limits().get(limit);
+    long all = context.machine().capacity().limits().get(limit);
     long share = Share.of(all, context.settings().sharePercent());
     if (has + more <= share || all == 0) {
       return null;

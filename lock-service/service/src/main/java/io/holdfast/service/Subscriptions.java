@@ -114,7 +114,7 @@ final class Subscriptions {
       reviewSession(session);
     }
     // An earlier recall may have gone to a connection that is gone.
-    context.machine().recalledOf(session).forEach(this::recall);
+    context.machine().sessions().recalledOf(session).forEach(this::recall);
   }
 
   /**
@@ -220,7 +220,7 @@ final class Subscriptions {
    */
   private void queued(LockEvent.Queued queued) {
     if (queued.position() == 0) {
-      context.machine().recalled(queued.lock()).forEach(this::recall);
+      context.machine().locks().recalled(queued.lock()).forEach(this::recall);
     }
   }
 
@@ -301,12 +301,12 @@ final class Subscriptions {
     if (context.appliedIndex() < (waiter == null ? request.session() : waiter.index())) {
       return;
     }
-    Optional<CommandResult> answer = machine.answer(request.session(), request.id());
+    Optional<CommandResult> answer = machine.sessions().answer(request.session(), request.id());
     if (answer.isPresent() && answer.get() instanceof CommandResult.Queued) {
       return;
     }
     String lock = waiter == null ? "" : waiter.lock();
-    if (answer.isEmpty() && machine.session(request.session()).isEmpty()) {
+    if (answer.isEmpty() && machine.sessions().find(request.session()).isEmpty()) {
       ended(request, waitEnded(request, lock, WaitEnd.SESSION_ENDED));
       return;
     }
@@ -322,8 +322,8 @@ final class Subscriptions {
 
   private void reviewSession(long session) {
     LockStateMachine machine = context.machine();
-    if (context.appliedIndex() >= session && machine.session(session).isEmpty()) {
-      sessionEnded(session, machine.sessionEnd(session).orElse(SessionEnd.UNKNOWN));
+    if (context.appliedIndex() >= session && machine.sessions().find(session).isEmpty()) {
+      sessionEnded(session, machine.sessions().sessionEnd(session).orElse(SessionEnd.UNKNOWN));
     }
   }
 
@@ -406,7 +406,7 @@ final class Subscriptions {
   private boolean mayRead(long session, String lock) {
     return context
         .machine()
-        .session(session)
+        .sessions().find(session)
         .filter(view -> !lock.isEmpty() && redaction.mayRead(view.principal(), lock))
         .isPresent();
   }

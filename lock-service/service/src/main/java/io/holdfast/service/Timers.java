@@ -97,7 +97,7 @@ final class Timers {
     long grace =
         hold.kept()
             ? 0
-            : context.machine().session(hold.session()).map(SessionView::ttlMillis).orElse(0L);
+            : context.machine().sessions().find(hold.session()).map(SessionView::ttlMillis).orElse(0L);
     return hold.millis() + grace;
   }
 
@@ -115,7 +115,7 @@ final class Timers {
   }
 
   void beginTurn() {
-    long latest = context.machine().timeRecordedAt();
+    long latest = context.machine().timers().timeRecordedAt();
     if (latest != recordedAt) {
       // No other peer's record is applied while this one leads.
       commitNanos = proposed ? context.nowNanos() - proposedNanos : 0;
@@ -129,7 +129,7 @@ final class Timers {
     if (outdated) {
       outdated = false;
       List.of(holds, kept, waits).forEach(Countdowns::beginReplacement);
-      reading = context.machine().scanTimers(this::adoptHold, this::adoptWait);
+      reading = context.machine().timers().scanTimers(this::adoptHold, this::adoptWait);
     }
     if (reading != null && reading.advance(context.sizeOf(Batch.TIMERS_READ))) {
       reading = null;
@@ -138,19 +138,19 @@ final class Timers {
   }
 
   private void adoptHold(TimedHold hold) {
-    long recorded = context.machine().recordedMillis(hold.hold());
+    long recorded = context.machine().timers().recordedMillis(hold.hold());
     Stored<HoldRef> stored = new Stored<>(hold.hold(), 0, millisOf(hold), recorded);
     (hold.kept() ? kept : holds).adopt(stored, recordedNanos);
   }
 
   private void adoptWait(RequestRef request, WaitView wait) {
-    long recorded = context.machine().recordedMillis(request);
+    long recorded = context.machine().timers().recordedMillis(request);
     waits.adopt(new Stored<>(request, wait.queuedAt(), wait.waitMillis(), recorded), recordedNanos);
   }
 
   /** The record that the leader must propose now; null if none is due. */
   Command.@Nullable RecordTime takeRecord() {
-    if (untilRecordNanos() > 0 || recordedAt != context.machine().timeRecordedAt()) {
+    if (untilRecordNanos() > 0 || recordedAt != context.machine().timers().timeRecordedAt()) {
       return null;
     }
     proposedNanos = context.nowNanos();
@@ -187,7 +187,7 @@ final class Timers {
   boolean needsTurn() {
     return outdated
         || reading != null
-        || recordedAt != context.machine().timeRecordedAt()
+        || recordedAt != context.machine().timers().timeRecordedAt()
         || holds.isStarting()
         || kept.isStarting()
         || waits.isStarting();

@@ -83,8 +83,8 @@ class BackupsTest {
 
       assertThat(sink.failure).isNull();
       BackupReader.Backup backup = read(sink);
-      assertThat(backup.machine().lock(LockName.of("last"))).isPresent();
-      assertThat(backup.machine().locks("later/", "", 100).locks())
+      assertThat(backup.machine().locks().find(LockName.of("last"))).isPresent();
+      assertThat(backup.machine().locks().list("later/", "", 100).locks())
           .as("made at one index")
           .isEmpty();
       assertThat(backup.header()).isEqualTo(sink.header);
@@ -118,7 +118,7 @@ class BackupsTest {
     cluster.world.runMillis(500);
 
     assertThat(sinks.get(0).ended).isTrue();
-    assertThat(read(sinks.get(0)).machine().lock(LockName.of("y"))).isEmpty();
+    assertThat(read(sinks.get(0)).machine().locks().find(LockName.of("y"))).isEmpty();
     assertThat(sinks.get(1).isOver()).isFalse();
     Sink next = new Sink();
     peer.service().backup("test", next);

@@ -82,7 +82,7 @@ class FirstReleaseTest {
     client.call(Reply.Queued.class, acquire(one, 1, "a", -1));
     client.call(Reply.Queued.class, acquire(one, 2, "a", -1));
 
-    assertThat(cluster.leader().machine().waits(one)).hasSize(2);
+    assertThat(cluster.leader().machine().sessions().waits(one)).hasSize(2);
   }
 
   @ParameterizedTest
@@ -122,7 +122,7 @@ class FirstReleaseTest {
     client.call(Reply.ForceReleased.class, new Request.ForceRelease("a", EMERGENCY));
     client.call(Reply.Granted.class, acquire(other, 1, "a", 0));
 
-    assertThat(cluster.leader().machine().forcedBefore("emergency"))
+    assertThat(cluster.leader().machine().olderPeers().forcedBefore("emergency"))
         .contains(new CommandResult.ForceReleased(LockName.of("a"), 1));
     assertThat(client.call(new Request.ForceRelease("a", EMERGENCY)))
         .isEqualTo(new Reply.ForceReleased("a", 1, true));

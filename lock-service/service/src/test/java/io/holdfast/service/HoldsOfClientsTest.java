@@ -234,7 +234,7 @@ class HoldsOfClientsTest {
     client.call(Reply.Queued.class, withoutSession("waits", 1_000));
     client.awaitEvent(Event.WaitEnded.class);
     cluster.world.runMillis(1_000);
-    assertThat(cluster.leader().machine().counts().sessions()).isEqualTo(1);
+    assertThat(cluster.leader().machine().capacity().counts().sessions()).isEqualTo(1);
   }
 
   @Test

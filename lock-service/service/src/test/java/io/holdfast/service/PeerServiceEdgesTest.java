@@ -148,13 +148,13 @@ class PeerServiceEdgesTest {
       }
     }
     cluster.world.runMillis(1_000);
-    assertThat(leader.machine().counts().holds()).isEqualTo(sessions * locksEach);
+    assertThat(leader.machine().capacity().counts().holds()).isEqualTo(sessions * locksEach);
     opened.forEach(session -> client.send(new Request.KeepAlive(session)));
     cluster.world.runMillis(100);
     long proposals = leader.service().metrics().count(PeerCounter.PROPOSALS);
     cluster.world.runMillis(10_000);
 
-    assertThat(leader.machine().counts().holds()).isZero();
+    assertThat(leader.machine().capacity().counts().holds()).isZero();
     assertThat(leader.service().metrics().count(PeerCounter.PROPOSALS) - proposals)
         .as("four sessions reach the bound")
         .isEqualTo(3);
@@ -199,7 +199,7 @@ class PeerServiceEdgesTest {
 
     assertThat(errorOf(refused)).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
     assertThat(errorOf(refused).definite()).isTrue();
-    assertThat(cluster.leader().machine().lock(io.holdfast.locks.LockName.of("y"))).isEmpty();
+    assertThat(cluster.leader().machine().locks().find(io.holdfast.locks.LockName.of("y"))).isEmpty();
     assertThat(tried).as("a try waits for nothing").isInstanceOf(Reply.Busy.class);
     assertThat(again).as("a wait that is known already").isInstanceOf(Reply.Queued.class);
     assertThat(bySession).isInstanceOf(Reply.Queued.class);

@@ -115,7 +115,7 @@ class PeerServiceTest {
           cluster.world.heal();
         }
       }
-      assertThat(deposed.machine().session(session)).isPresent();
+      assertThat(deposed.machine().sessions().find(session)).isPresent();
       assertThat(client.events(Event.SessionEnded.class)).isEmpty();
     }
     assertThat(proposedInVain).as("schedules in which the deposed leader judged").isPositive();
@@ -138,7 +138,7 @@ class PeerServiceTest {
     assertThat(ended.session()).isEqualTo(session);
     assertThat(ended.reason()).isEqualTo(SessionEnd.EXPIRED);
     assertThat(cluster.world.now() - readyAt).isBetween(1_999_000_000L, 2_200_000_000L);
-    assertThat(second.machine().session(session)).isEmpty();
+    assertThat(second.machine().sessions().find(session)).isEmpty();
   }
 
   @Test
@@ -372,7 +372,7 @@ class PeerServiceTest {
       cluster.world.unreliable(0, 0, 0.4);
 
       long id = waiter.send(acquire(waiting, 1, "x", -1));
-      cluster.world.runUntil(() -> leader.machine().counts().waits() == 1, 5_000);
+      cluster.world.runUntil(() -> leader.machine().capacity().counts().waits() == 1, 5_000);
       holder.send(release(holding, 2, "x", 1));
       long waits = waiter.peer().service().metrics().count(PeerCounter.GRANTS);
       cluster.world.runUntil(
@@ -406,7 +406,7 @@ class PeerServiceTest {
         .isEqualTo(
             new Reply.Granted("x", first.token(), first.session(), first.index(), true, true));
     assertThat(first.session()).isPositive();
-    assertThat(cluster.leader().machine().counts().sessions()).isEqualTo(1);
+    assertThat(cluster.leader().machine().capacity().counts().sessions()).isEqualTo(1);
   }
 
   @Test
@@ -455,7 +455,7 @@ class PeerServiceTest {
 
     assertThat(client.await(opening)).isEqualTo(new Reply.SessionOpened(next, 10_000, false));
     assertThat(client.await(closing)).isInstanceOf(Reply.Failed.class);
-    assertThat(cluster.leader().machine().session(next)).isPresent();
+    assertThat(cluster.leader().machine().sessions().find(next)).isPresent();
   }
 
   @Test

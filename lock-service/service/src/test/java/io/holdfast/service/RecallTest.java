@@ -85,7 +85,7 @@ class RecallTest {
             0, 60_000, RequestId.of("key"), "x", "main", AcquireMode.exclusive(), 0);
     long opened = rival.call(Reply.Busy.class, trying).session();
     cluster.world.runMillis(100);
-    assertThat(cluster.leader().machine().session(opened)).isEmpty();
+    assertThat(cluster.leader().machine().sessions().find(opened)).isEmpty();
   }
 
   @Test

@@ -55,7 +55,7 @@ class ServiceScenarioTest {
       assertThat(client.unanswered()).isZero();
       for (Map.Entry<Long, String> request : asked.entrySet()) {
         Reply reply = client.answerTo(request.getKey()).orElseThrow();
-        boolean held = leader.machine().lock(LockName.of(request.getValue())).isPresent();
+        boolean held = leader.machine().locks().find(LockName.of(request.getValue())).isPresent();
         if (reply instanceof Reply.Granted) {
           assertThat(held).as("seed %s, %s", seed, request.getValue()).isTrue();
         } else if (errorOf(reply).definite()) {
@@ -162,8 +162,8 @@ class ServiceScenarioTest {
       }
       ServicePeer next = cluster.settledLeader();
       cluster.world.runMillis(500);
-      assertThat(next.machine().locks("minority/", "", 1_000).locks()).isEmpty();
-      assertThat(leader.machine().locks("minority/", "", 1_000).locks()).isEmpty();
+      assertThat(next.machine().locks().list("minority/", "", 1_000).locks()).isEmpty();
+      assertThat(leader.machine().locks().list("minority/", "", 1_000).locks()).isEmpty();
     }
   }
 
@@ -362,7 +362,7 @@ class ServiceScenarioTest {
     assertThat(refused).isGreaterThan(80);
     assertThat(taken).isNotEmpty();
     taken.forEach(id -> assertThat(client.answerTo(id)).containsInstanceOf(Reply.Granted.class));
-    assertThat(leader.machine().counts().holds()).isEqualTo(taken.size());
+    assertThat(leader.machine().capacity().counts().holds()).isEqualTo(taken.size());
     assertThat(cluster.settledLeader().node().status().term()).isEqualTo(term);
   }
 

@@ -65,7 +65,7 @@ final class SoakRecord {
       long session = entry.getKey();
       for (ServicePeer peer : cluster.peers()) {
         Optional<SessionEnd> end =
-            peer.isUp() ? peer.machine().sessionEnd(session) : Optional.empty();
+            peer.isUp() ? peer.machine().sessions().sessionEnd(session) : Optional.empty();
         if (end.isPresent()) {
           expiredAt.put(session, cluster.world.now());
           assertThat(cluster.world.now() - entry.getValue().sentNanos())

@@ -91,7 +91,7 @@ final class StateWalks {
     walk("new leader", this::takeOver);
     walk("keep-alives", this::outliveTheFirstDeadlines);
     walk("multi-locks", () -> ask(this::multiLock, Reply.Queued.class));
-    walk("mass expiry", () -> await(() -> peer.machine().counts().sessions() == 0));
+    walk("mass expiry", () -> await(() -> peer.machine().capacity().counts().sessions() == 0));
     walk("retire jobs", () -> succeed(new Request.RetireJobs("job/", "", null)));
     return longestTurns;
   }
@@ -209,7 +209,7 @@ final class StateWalks {
     peer.crash();
     peer.start();
     client = cluster.client(peer);
-    await(() -> peer.machine().counts().sessions() == size);
+    await(() -> peer.machine().capacity().counts().sessions() == size);
   }
 
   /** The keep-alive waits for the leader, and is served before its session is taken over. */

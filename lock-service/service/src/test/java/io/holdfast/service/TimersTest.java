@@ -48,11 +48,11 @@ class TimersTest {
       LockStateMachine machine = leader.machine();
       long millis = (cluster.world.now() - began) / MILLI;
       for (String lock : new String[] {"kept", "held"}) {
-        if (!machine.isTaken(LockName.of(lock))) {
+        if (!machine.locks().isTaken(LockName.of(lock))) {
           ended.putIfAbsent(lock, millis);
         }
       }
-      if (machine.waits(other).isEmpty()) {
+      if (machine.sessions().waits(other).isEmpty()) {
         ended.putIfAbsent("wait", millis);
       }
       if (step % 10 == 0) {
@@ -117,7 +117,7 @@ class TimersTest {
               }
             });
     assertLateAtMost(ended, 500);
-    assertThat(cluster.leader().machine().timeRecordedAt() > 0).isEqualTo(level == 4);
+    assertThat(cluster.leader().machine().timers().timeRecordedAt() > 0).isEqualTo(level == 4);
   }
 
   @Test
@@ -191,16 +191,16 @@ class TimersTest {
     long session = client.openSession("a", 600_000);
     client.call(Reply.Granted.class, acquire(session, 1, "x", 0));
     client.call(Reply.Queued.class, acquire(session, 2, "x", 5_000));
-    assertThat(cluster.world.runUntil(() -> !next.machine().waits(session).isEmpty(), 1_000))
+    assertThat(cluster.world.runUntil(() -> !next.machine().sessions().waits(session).isEmpty(), 1_000))
         .isTrue();
     cluster.world.runMillis(1);
 
     next.pauseUntil(cluster.world.now() + 3_000 * MILLI);
     cluster.world.runMillis(3_500);
     transfer(cluster, next);
-    assertThat(next.machine().waits(session)).hasSize(1);
+    assertThat(next.machine().sessions().waits(session)).hasSize(1);
 
-    assertThat(cluster.world.runUntil(() -> next.machine().waits(session).isEmpty(), 2_000))
+    assertThat(cluster.world.runUntil(() -> next.machine().sessions().waits(session).isEmpty(), 2_000))
         .isTrue();
   }
 
@@ -214,7 +214,7 @@ class TimersTest {
     client.call(Reply.Queued.class, acquire(session, 2, "x", -1));
     client.call(Reply.Queued.class, acquire(session, 3, "x", 4_000));
     cluster.world.runMillis(60_000);
-    assertThat(cluster.leader().machine().timeRecordedAt()).isZero();
+    assertThat(cluster.leader().machine().timers().timeRecordedAt()).isZero();
   }
 
   @Test
@@ -235,8 +235,8 @@ class TimersTest {
     client.call(Reply.Released.class, keep(session, 2, "x", 1, 60_000));
 
     cluster.world.runMillis(59_000);
-    assertThat(cluster.leader().machine().isTaken(LockName.of("x"))).isTrue();
+    assertThat(cluster.leader().machine().locks().isTaken(LockName.of("x"))).isTrue();
     cluster.world.runMillis(1_100);
-    assertThat(cluster.leader().machine().isTaken(LockName.of("x"))).isFalse();
+    assertThat(cluster.leader().machine().locks().isTaken(LockName.of("x"))).isFalse();
   }
 }

@@ -160,7 +160,7 @@ final class LinksRun {
       check.check();
     }
     // Without the first session, the two snapshots differ from their start.
-    long first = leader.machine().sessions(0, 1).get(0).id();
+    long first = leader.machine().sessions().list(0, 1).get(0).id();
     new DirectClient("").send(leader, new Request.CloseSession(first), reply -> {});
     time.pass(WRITE_MILLIS_MAX);
     for (ServicePeer peer : cluster.peers()) {

@@ -222,10 +222,10 @@ public final class BackupRestore {
   private void cancelWaits() {
     record Queued(long at, Command.CancelWait cancel) {}
     List<Queued> waits = new ArrayList<>();
-    List<SessionView> page = machine.sessions(0, SESSIONS_AT_ONCE);
+    List<SessionView> page = machine.sessions().list(0, SESSIONS_AT_ONCE);
     while (!page.isEmpty()) {
       for (SessionView session : page) {
-        for (WaitView wait : machine.waits(session.id())) {
+        for (WaitView wait : machine.sessions().waits(session.id())) {
           waits.add(
               new Queued(
                   wait.queuedAt(),
@@ -233,7 +233,7 @@ public final class BackupRestore {
                       session.id(), wait.request(), Command.CancelReason.CANCELLED)));
         }
       }
-      page = machine.sessions(page.get(page.size() - 1).id(), SESSIONS_AT_ONCE);
+      page = machine.sessions().list(page.get(page.size() - 1).id(), SESSIONS_AT_ONCE);
     }
     waits.sort(Comparator.comparingLong(Queued::at).reversed());
     waits.forEach(wait -> apply(wait.cancel()));
@@ -252,12 +252,12 @@ public final class BackupRestore {
   }
 
   private List<Long> someSessions() {
-    return machine.sessions(0, SESSIONS_AT_ONCE).stream().map(SessionView::id).toList();
+    return machine.sessions().list(0, SESSIONS_AT_ONCE).stream().map(SessionView::id).toList();
   }
 
   /** After the sessions, so that no waiter is left to be granted these locks. */
   private void endKeptHolds() {
-    List<HoldRef> kept = machine.timedHolds().stream().map(TimedHold::hold).toList();
+    List<HoldRef> kept = machine.timers().timedHolds().stream().map(TimedHold::hold).toList();
     if (!Feature.RECORDED_TIMERS.isIn(machine.level())) {
       locksKept = kept.size();
       return;
@@ -290,7 +290,7 @@ public final class BackupRestore {
     } catch (IllegalStateException broken) {
       throw new BackupException("the backup cannot be restored: " + broken.getMessage(), broken);
     }
-    MachineCounts counts = machine.counts();
+    MachineCounts counts = machine.capacity().counts();
     if (counts.sessions() > 0 || counts.holds() > locksKept) {
       throw new BackupException("the backup cannot be restored: locks remain held, " + counts);
     }
@@ -337,7 +337,7 @@ public final class BackupRestore {
         chunk = view.nextChunk(CHUNK_BYTES);
       }
     }
-    MachineCounts written = restore.machine.counts();
+    MachineCounts written = restore.machine.capacity().counts();
     try {
       // The heap need not hold two states: an empty one takes the place of the first.
       try (StateMachine.SnapshotView empty = new LockStateMachine().beginSnapshot()) {
@@ -350,9 +350,9 @@ public final class BackupRestore {
           refused);
     }
     restore.requireFree();
-    if (!restore.machine.counts().equals(written)) {
+    if (!restore.machine.capacity().counts().equals(written)) {
       throw new BackupException(
-          "the backup cannot be restored: " + written + " loads as " + restore.machine.counts());
+          "the backup cannot be restored: " + written + " loads as " + restore.machine.capacity().counts());
     }
   }
 

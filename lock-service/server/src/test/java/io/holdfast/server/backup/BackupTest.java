@@ -190,13 +190,13 @@ class BackupTest {
                 60_000));
       }
     }
-    assertThat(machine.timedHolds()).hasSize(625);
+    assertThat(machine.timers().timedHolds()).hasSize(625);
     Files.write(file, backupOf(machine));
     BackupReader.Backup backup = BackupFile.read(file);
 
     BackupRestore.rehearse(backup, Instant.now());
 
-    assertThat(backup.machine().locks("", "", 10_000).locks())
+    assertThat(backup.machine().locks().list("", "", 10_000).locks())
         .hasSize(2_502)
         .filteredOn(lock -> lock.holderCount() > 0)
         .hasSize(kept);
@@ -232,7 +232,7 @@ class BackupTest {
 
     BackupRestore.rehearse(backup, Instant.now());
 
-    assertThat(backup.machine().jobs("", "", 10_000))
+    assertThat(backup.machine().jobs().list("", "", 10_000))
         .hasSize(1_250)
         .allSatisfy(job -> assertThat(job.record().lastAttempt().attempt()).isEqualTo(1));
   }

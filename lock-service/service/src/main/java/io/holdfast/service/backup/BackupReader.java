@@ -38,18 +38,18 @@ public final class BackupReader {
      * were opened after the backup count too, so this is the longest TTL that the cluster allowed.
      */
     public long leaseMillisMax() {
-      return Math.max(longestTtlMillis(), machine.limits().get(Limit.TTL_CEILING_MILLIS));
+      return Math.max(longestTtlMillis(), machine.capacity().limits().get(Limit.TTL_CEILING_MILLIS));
     }
 
     /** The longest TTL of the sessions in the backup. */
     public long longestTtlMillis() {
       long longest = 0;
-      List<SessionView> page = machine.sessions(0, LockStateMachine.QUERY_MAX);
+      List<SessionView> page = machine.sessions().list(0, LockStateMachine.QUERY_MAX);
       while (!page.isEmpty()) {
         for (SessionView session : page) {
           longest = Math.max(longest, session.ttlMillis());
         }
-        page = machine.sessions(page.get(page.size() - 1).id(), LockStateMachine.QUERY_MAX);
+        page = machine.sessions().list(page.get(page.size() - 1).id(), LockStateMachine.QUERY_MAX);
       }
       return longest;
     }

@@ -138,7 +138,7 @@ final class LogReplay implements ProtocolModel.Choices {
   private void followEvictions(SessionModel session, LockStateMachine state) {
     wasFull |= isNearlyFull(state);
     for (RequestId id : session.windows()) {
-      if (state.answer(session.id, id).isPresent()) {
+      if (state.sessions().answer(session.id, id).isPresent()) {
         continue;
       }
       // An evicted grant is still replayed until its hold ends.
@@ -148,7 +148,7 @@ final class LogReplay implements ProtocolModel.Choices {
         world.violate(
             "retry",
             "session %d loses its response to %s in a state of %s"
-                .formatted(session.id, id, state.counts()));
+                .formatted(session.id, id, state.capacity().counts()));
       }
       world.coverage().mark("sizes: response evicted from a full state");
       session.evict(id);
@@ -157,7 +157,7 @@ final class LogReplay implements ProtocolModel.Choices {
 
   /** The last eighth of the limit is for responses. */
   private static boolean isNearlyFull(LockStateMachine state) {
-    return state.counts().bytes() > state.sizes().stateBytesMax() / 8 * 7;
+    return state.capacity().counts().bytes() > state.capacity().sizes().stateBytesMax() / 8 * 7;
   }
 
   private @Nullable Outcome run(Entry entry) {
@@ -268,7 +268,7 @@ final class LogReplay implements ProtocolModel.Choices {
   }
 
   private @Nullable LockView real(String lock) {
-    return Objects.requireNonNull(machine).lock(LockName.of(lock)).orElse(null);
+    return Objects.requireNonNull(machine).locks().find(LockName.of(lock)).orElse(null);
   }
 
   private void compare(Lock lock, Entry entry) {

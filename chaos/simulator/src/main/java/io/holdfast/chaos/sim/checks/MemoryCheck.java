@@ -65,7 +65,7 @@ public final class MemoryCheck {
       check.count(check.pending.removeFirst());
     }
     long unapplied = peer.core().lastEntry().index() - peer.core().appliedIndex();
-    long sessions = peer.machine().counts().sessions();
+    long sessions = peer.machine().capacity().counts().sessions();
     for (Map.Entry<String, Long> field : check.elementsByField.entrySet()) {
       String owner = field.getKey().substring(0, field.getKey().indexOf('.'));
       long base = OF_REQUESTS.contains(owner) ? REQUESTS_MAX : ELEMENTS_MAX;

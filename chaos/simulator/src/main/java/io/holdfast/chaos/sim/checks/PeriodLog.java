@@ -70,7 +70,7 @@ final class PeriodLog implements Ledger.Listener {
   }
 
   private static Optional<JobRecord> recordOf(LockStateMachine state, String lock) {
-    return state.jobs(lock, "", 1).stream().map(JobView::record).findFirst();
+    return state.jobs().list(lock, "", 1).stream().map(JobView::record).findFirst();
   }
 
   private PeriodModel modelOf(Asked asked) {

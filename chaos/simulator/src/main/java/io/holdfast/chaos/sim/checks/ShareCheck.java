@@ -175,7 +175,7 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     for (Stake stake : ledger.open()) {
       if (stake.isHold()
           && stake.asked.id() instanceof RequestId.Key
-          && state.answer(stake.session.id(), stake.asked.id()).isEmpty()) {
+          && state.sessions().answer(stake.session.id(), stake.asked.id()).isEmpty()) {
         forgotten.add(stake);
       }
     }

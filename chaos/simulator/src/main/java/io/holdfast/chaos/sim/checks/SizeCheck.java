@@ -58,19 +58,19 @@ final class SizeCheck implements Ledger.Listener, ClientNetwork.Tap, ServicePeer
     } else if (entry.result() instanceof CommandResult.LimitExceeded refusal
         && refusal.field().equals(Limit.STATE_BYTES.field())) {
       world.coverage().mark("sizes: refused by a full state");
-      if (state.counts().bytes() < sizes.machine().stateBytesMax() / 2) {
+      if (state.capacity().counts().bytes() < sizes.machine().stateBytesMax() / 2) {
         world.violate(
             CHECK,
-            "%s gets %s in a state of %s".formatted(entry.command(), refusal, state.counts()));
+            "%s gets %s in a state of %s".formatted(entry.command(), refusal, state.capacity().counts()));
       }
     }
   }
 
   private void markTakeover(LockStateMachine state) {
-    MachineCounts counts = state.counts();
+    MachineCounts counts = state.capacity().counts();
     markIf(counts.sessions() > sizes.of(Batch.SESSIONS_ADOPTED), "sessions adopted in slices");
     markIf(
-        state.timedHolds().size() + counts.waits() > sizes.of(Batch.TIMERS_READ),
+        state.timers().timedHolds().size() + counts.waits() > sizes.of(Batch.TIMERS_READ),
         "timers read in slices");
   }
 
@@ -86,7 +86,7 @@ final class SizeCheck implements Ledger.Listener, ClientNetwork.Tap, ServicePeer
   @Override
   public void restored(ServicePeer peer, EntryId last) {
     markIf(
-        peer.machine().counts().locks() > sizes.machine().restoreRecordsMax(),
+        peer.machine().capacity().counts().locks() > sizes.machine().restoreRecordsMax(),
         "snapshot restored in slices");
   }
 

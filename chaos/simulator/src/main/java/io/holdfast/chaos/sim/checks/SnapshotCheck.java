@@ -70,11 +70,11 @@ final class SnapshotCheck {
     if (current != null) {
       end(current, id, snapshot);
     }
-    Period next = new Period(id.index(), snapshot, original.sizes());
+    Period next = new Period(id.index(), snapshot, original.capacity().sizes());
     period = next;
     periods++;
-    if (!next.copy.counts().equals(original.counts())) {
-      violate(next, "restores " + next.copy.counts() + " instead of " + original.counts());
+    if (!next.copy.capacity().counts().equals(original.capacity().counts())) {
+      violate(next, "restores " + next.copy.capacity().counts() + " instead of " + original.capacity().counts());
     }
   }
 

@@ -112,7 +112,7 @@ public final class BackupDownload implements BackupSink {
       // Below level 4 a restore leaves kept locks taken, which the new cluster's checks do not
       // expect. Another backup is requested after the timeout.
       if (Feature.RECORDED_TIMERS.isIn(read.machine().level())
-          || read.machine().timedHolds().isEmpty()) {
+          || read.machine().timers().timedHolds().isEmpty()) {
         over = true;
         then.accept(new Backup(world, ledger, read.header(), read.machine()));
       }

@@ -123,7 +123,7 @@ public final class RequestGenerator implements Ledger.Listener {
     return state != null
         && Feature.SEPARATE_HOLDS.isIn(state.level())
         && cluster.tenancy().limits().entrySet().stream()
-            .allMatch(it -> state.limits().get(it.getKey()) == it.getValue());
+            .allMatch(it -> state.capacity().limits().get(it.getKey()) == it.getValue());
   }
 
   private void keepAlive() {

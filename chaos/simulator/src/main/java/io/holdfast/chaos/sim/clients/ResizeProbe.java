@@ -55,7 +55,7 @@ final class ResizeProbe implements Ledger.Listener {
 
   /** A restored cluster must begin with the limit of its backup. */
   void restoredFrom(LockStateMachine backup) {
-    limit = backup.lock(NAME).map(LockView::semaphoreLimit).orElse(CLIENTS_LIMIT);
+    limit = backup.locks().find(NAME).map(LockView::semaphoreLimit).orElse(CLIENTS_LIMIT);
     resized = limit != CLIENTS_LIMIT;
     if (resized) {
       world.coverage().mark("resize: limit restored from a backup");

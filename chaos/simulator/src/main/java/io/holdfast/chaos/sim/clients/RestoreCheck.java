@@ -46,14 +46,14 @@ public final class RestoreCheck implements Ledger.Listener {
 
   /** Checks the state that the restored peer has loaded. */
   public void loaded(LockStateMachine restored) {
-    MachineCounts counts = restored.counts();
+    MachineCounts counts = restored.capacity().counts();
     if (counts.sessions() + counts.holds() + counts.waits() > 0) {
       world.violate("restore", "the cluster begins with sessions, holds or waits: " + counts);
     }
-    if (saved.counts().sessions() > SESSIONS_PER_BATCH) {
+    if (saved.capacity().counts().sessions() > SESSIONS_PER_BATCH) {
       world.coverage().mark("restore: more than 1,000 sessions ended");
     }
-    if (saved.isTaken(LockName.of(Ballast.KEPT_LOCK))) {
+    if (saved.locks().isTaken(LockName.of(Ballast.KEPT_LOCK))) {
       world.coverage().mark("restore: kept lock freed");
     }
   }
@@ -79,7 +79,7 @@ public final class RestoreCheck implements Ledger.Listener {
 
   /** Renews a session of the backup, and takes the lock that is kept in a large state. */
   public void probe() {
-    for (SessionView old : saved.sessions(0, 1)) {
+    for (SessionView old : saved.sessions().list(0, 1)) {
       ask(new Request.KeepAlive(old.id()), reply -> fails(reply, ErrorCode.SESSION_EXPIRED));
     }
     ask(

@@ -311,7 +311,7 @@ public final class Ledger implements ServicePeer.Listener {
     }
     for (LockName name : followed) {
       machine
-          .lock(name)
+          .locks().find(name)
           .filter(it -> it.changedAt() == entry.index())
           .ifPresent(it -> compare(it, entry));
     }

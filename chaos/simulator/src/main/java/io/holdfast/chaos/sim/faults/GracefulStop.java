@@ -68,7 +68,7 @@ final class GracefulStop {
   }
 
   private void checkFree(String lock, Reply.Failed refusal) {
-    if (cluster.leader().filter(it -> it.machine().isTaken(LockName.of(lock))).isPresent()) {
+    if (cluster.leader().filter(it -> it.machine().locks().isTaken(LockName.of(lock))).isPresent()) {
       world.violate("history", lock + " is held, although its acquire got " + refusal);
     }
   }

@@ -1,0 +1,132 @@
+package io.holdfast.locks;
+
+import io.holdfast.api.Feature;
+import io.holdfast.api.FencingToken;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads locks, their holders and their queues. */
+public final class LockQueries {
+  private final ApplyStep step;
+
+  LockQueries(ApplyStep step) {
+    this.step = step;
+  }
+
+  /** The lock, if it is remembered. */
+  public Optional<LockView> find(LockName name) {
+    return Optional.ofNullable(step.state().locks.get(name)).map(LockRecord::view);
+  }
+
+  /**
+   * Remembered locks in the order of names.
+   *
+   * @param prefix what names must begin with; empty for all
+   * @param after only names after this one, which need not exist; empty for the beginning
+   * @param max 1 to {@link LockStateMachine#QUERY_MAX}
+   */
+  public LockList list(String prefix, String after, int max) {
+    LockRanking.requireMax(max);
+    return new LockRanking(step.state()).named(prefix, after, max);
+  }
+
+  /**
+   * Locks with a queue, the longest queue first.
+   *
+   * @param prefix as in {@link #list}, like {@code max}
+   */
+  public LockList longestQueues(String prefix, int max) {
+    LockRanking.requireMax(max);
+    return new LockRanking(step.state()).longestQueues(prefix, max);
+  }
+
+  /**
+   * The log index of the oldest grant that has waiters behind it. Leaders of elections and runs of
+   * periods are left out: they are meant to keep their locks while standbys wait.
+   */
+  public OptionalLong oldestContendedGrant() {
+    return new LockRanking(step.state()).oldestContendedGrant();
+  }
+
+  /**
+   * Held locks, the oldest hold first.
+   *
+   * @param prefix as in {@link #list}, like {@code max}
+   */
+  public LockList longestHeld(String prefix, int max) {
+    LockRanking.requireMax(max);
+    return new LockRanking(step.state()).longestHeld(prefix, max);
+  }
+
+  /** How the client of a kept hold described itself; empty if that is not known. */
+  public String keptBy(HoldRef ref) {
+    LockRecord lock = step.state().locks.get(ref.lock());
+    Hold hold = lock == null ? null : lock.holdOf(ref.token());
+    return hold != null && hold.session.isKeeper() ? hold.session.metadata : "";
+  }
+
+  /** Whether the token is that of a current holder of the lock. */
+  public boolean isCurrent(LockName name, FencingToken token) {
+    LockRecord lock = step.state().locks.get(name);
+    Hold hold = lock == null ? null : lock.holdOf(token);
+    return hold != null && !hold.session.isKeeper();
+  }
+
+  /** Whether this hold exists, is cached and is not recalled. */
+  public boolean mayCache(LockName name, FencingToken token) {
+    LockRecord lock = step.state().cachedCount == 0 ? null : step.state().locks.get(name);
+    Hold hold = lock == null ? null : lock.holdOf(token);
+    return hold != null && hold.cached && !hold.isRecalled();
+  }
+
+  /** Whether the lock has a cached hold. */
+  public boolean isCached(LockName name) {
+    LockRecord lock = step.state().cachedCount == 0 ? null : step.state().locks.get(name);
+    return lock != null && lock.cachedCount > 0;
+  }
+
+  /** The number of cached holds. */
+  public int cachedHolds() {
+    return step.state().cachedCount;
+  }
+
+  /** The cached holds of a lock, if a request waits for it. */
+  public List<HoldView> recalled(LockName name) {
+    LockRecord lock = step.state().cachedCount == 0 ? null : step.state().locks.get(name);
+    return lock == null || lock.cachedCount == 0
+        ? List.of()
+        : recalled(lock.firstHold, hold -> hold.nextOfLock);
+  }
+
+  static List<HoldView> recalled(@Nullable Hold first, Function<Hold, @Nullable Hold> next) {
+    List<HoldView> found = new ArrayList<>();
+    for (Hold hold = first; hold != null; hold = next.apply(hold)) {
+      if (hold.isRecalled()) {
+        found.add(new HoldView(hold.lock.name, hold.view()));
+      }
+    }
+    return found;
+  }
+
+  /**
+   * For an acquire that was refused as a deadlock: the shortest time limit such that the end of all
+   * waits with at most this limit lets it proceed. It is 1 if the cycle has ended since, and {@link
+   * Command#WAIT_FOR_EVER} if no limit ends it. Without {@link Feature#OVERTAKING} it is 0, because
+   * the cycle may be false.
+   */
+  public long cycleWaitMillis(Command refused) {
+    return Feature.OVERTAKING.isIn(step.state().level)
+        ? CycleWait.millis(step.state(), refused)
+        : 0;
+  }
+
+  /** Whether a new exclusive request would have to wait for the lock. */
+  public boolean isTaken(LockName name) {
+    LockRecord lock = step.state().locks.get(name);
+    return lock != null && !lock.isIdle();
+  }
+}
