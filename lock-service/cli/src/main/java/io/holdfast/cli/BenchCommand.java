@@ -7,7 +7,7 @@ import io.holdfast.cli.bench.Load;
 import io.holdfast.cli.text.Durations;
 import io.holdfast.cli.text.InUnits;
 import io.holdfast.client.ClientListener;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Limit;
 import io.holdfast.server.storage.DurableFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

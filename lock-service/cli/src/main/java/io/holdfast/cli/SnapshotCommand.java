@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.cli.text.Durations;
-import io.holdfast.locks.MachineCounts;
+import io.holdfast.locks.view.MachineCounts;
 import io.holdfast.raft.PeerId;
 import io.holdfast.server.OfflineRestore;
 import io.holdfast.server.backup.BackupFile;

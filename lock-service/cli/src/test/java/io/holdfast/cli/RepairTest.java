@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.client.Lease;
-import io.holdfast.locks.LockName;
+import io.holdfast.locks.command.LockName;
 import io.holdfast.server.backup.BackupFile;
 import io.holdfast.server.embedded.EmbeddedPeer;
 import java.io.PrintWriter;
@@ -105,7 +105,8 @@ class RepairTest {
     assertThat(
             BackupFile.read(Path.of(backup))
                 .machine()
-                .locks().find(LockName.of("job"))
+                .locks()
+                .find(LockName.of("job"))
                 .orElseThrow()
                 .lastToken())
         .isEqualTo(token);

@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.view.Usage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

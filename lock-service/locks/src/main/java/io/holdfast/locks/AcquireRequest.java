@@ -1,6 +1,11 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.locks.codec.Fingerprint;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.PeriodClaim;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

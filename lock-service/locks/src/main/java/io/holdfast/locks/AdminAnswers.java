@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.command.CommandResult;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,5 +1,12 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.codec.UnknownVersionException;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.LimitsInForce;
+
 /** The commands that change how the whole state behaves. */
 final class AdminCommands {
   /** Tokens stay below it, so that no floor can overflow. */

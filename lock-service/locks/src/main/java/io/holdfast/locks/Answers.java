@@ -2,6 +2,10 @@ package io.holdfast.locks;
 
 import io.holdfast.api.Feature;
 import io.holdfast.api.RequestId;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.LimitsInForce;
 import io.holdfast.raft.wire.WireReader;
 import io.holdfast.raft.wire.WireWriter;
 import java.util.Arrays;

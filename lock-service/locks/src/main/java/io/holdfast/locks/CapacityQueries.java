@@ -1,5 +1,12 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.command.LimitsInForce;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.view.MachineCounts;
+import io.holdfast.locks.view.Scan;
+import io.holdfast.locks.view.Usage;
+import io.holdfast.locks.view.UsageVisitor;
+
 /** Reads the limits, and how much of them is in use. */
 public final class CapacityQueries {
   private final ApplyStep step;

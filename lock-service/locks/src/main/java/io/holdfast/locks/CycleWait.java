@@ -1,6 +1,9 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.Limits;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.Request;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

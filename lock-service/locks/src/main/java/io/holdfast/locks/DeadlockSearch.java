@@ -2,6 +2,8 @@ package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Feature;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.HoldRef;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

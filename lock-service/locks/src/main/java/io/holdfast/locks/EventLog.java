@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.command.LockEvent;
 import java.util.ArrayList;
 import java.util.List;
 

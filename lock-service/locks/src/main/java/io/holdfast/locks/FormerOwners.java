@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.WaitEnd;
+import io.holdfast.locks.command.CommandResult;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -3,6 +3,10 @@ package io.holdfast.locks;
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Holder;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.LockValue;
+import io.holdfast.locks.command.TimedHold;
 import org.jspecify.annotations.Nullable;
 
 /** A grant in force, linked into the list of its lock (by token) and of its session. */

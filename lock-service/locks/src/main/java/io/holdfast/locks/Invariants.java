@@ -3,6 +3,8 @@ package io.holdfast.locks;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Run;
 import io.holdfast.api.RunOutcome;
+import io.holdfast.locks.command.PeriodClaim;
+import io.holdfast.locks.view.Usage;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

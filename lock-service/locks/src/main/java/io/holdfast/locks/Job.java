@@ -7,6 +7,8 @@ import io.holdfast.api.PeriodEntry;
 import io.holdfast.api.Run;
 import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Skip;
+import io.holdfast.locks.command.PeriodClaim;
+import io.holdfast.locks.command.ShortText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,10 @@ package io.holdfast.locks;
 
 import io.holdfast.api.PeriodEntry;
 import io.holdfast.api.PeriodOutcome;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.PeriodClaim;
 import java.util.List;
 
 /** What an administrator does to the records of jobs. None of it disturbs a running attempt. */

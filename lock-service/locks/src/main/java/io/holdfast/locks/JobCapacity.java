@@ -1,5 +1,8 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.PeriodClaim;
 import org.jspecify.annotations.Nullable;
 
 /**

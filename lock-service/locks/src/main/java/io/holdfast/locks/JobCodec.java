@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.JobRecord;
+import io.holdfast.locks.codec.PeriodCodec;
 import io.holdfast.raft.wire.WireException;
 import io.holdfast.raft.wire.WireReader;
 import io.holdfast.raft.wire.WireWriter;

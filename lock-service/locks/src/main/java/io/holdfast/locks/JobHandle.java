@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.api.JobRow;
 import io.holdfast.api.PeriodEntry;
+import io.holdfast.locks.view.JobView;
 import java.util.List;
 import java.util.Objects;
 

@@ -4,6 +4,7 @@ import io.holdfast.api.JobState;
 import io.holdfast.api.JobTiming;
 import io.holdfast.api.Run;
 import io.holdfast.api.RunOutcome;
+import io.holdfast.locks.command.LockName;
 import java.util.Objects;
 
 /**

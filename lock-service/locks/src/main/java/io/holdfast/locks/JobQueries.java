@@ -1,5 +1,7 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.view.JobView;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,12 @@ package io.holdfast.locks;
 
 import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.view.HoldView;
+import io.holdfast.locks.view.LockList;
+import io.holdfast.locks.view.LockView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.CandidateWaiter;
+import io.holdfast.locks.view.JobView;
+import io.holdfast.locks.view.LockList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;

@@ -1,6 +1,12 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.Feature;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.codec.ResultCodec;
+import io.holdfast.locks.codec.UnknownVersionException;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.LockEvent;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.spi.StateMachine;
 import java.util.Collections;

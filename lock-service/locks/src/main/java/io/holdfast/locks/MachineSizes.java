@@ -1,5 +1,7 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.command.Limit;
+
 /**
  * The sizes of a {@link LockStateMachine} that only a simulator changes. They are not replicated,
  * so all replicas must be given the same.

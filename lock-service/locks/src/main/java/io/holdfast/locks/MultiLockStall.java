@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.command.LockName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

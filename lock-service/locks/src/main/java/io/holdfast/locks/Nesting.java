@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.api.CandidateWaiter;
 import io.holdfast.api.JobWaiter;
+import io.holdfast.locks.command.LockName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

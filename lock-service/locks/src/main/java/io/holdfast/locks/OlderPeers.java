@@ -2,6 +2,10 @@ package io.holdfast.locks;
 
 import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.Request;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,8 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.Feature;
-import io.holdfast.locks.LockEvent.RequestRef;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.LockEvent.RequestRef;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

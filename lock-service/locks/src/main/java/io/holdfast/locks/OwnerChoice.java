@@ -1,5 +1,8 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.codec.Fingerprint;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.Request;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,8 @@ package io.holdfast.locks;
 import io.holdfast.api.JobTiming;
 import io.holdfast.api.PeriodEntry;
 import io.holdfast.api.PeriodOutcome;
+import io.holdfast.locks.codec.PeriodCodec;
+import io.holdfast.locks.codec.ResultCodec;
 import io.holdfast.raft.wire.WireException;
 import io.holdfast.raft.wire.WireReader;
 import io.holdfast.raft.wire.WireWriter;

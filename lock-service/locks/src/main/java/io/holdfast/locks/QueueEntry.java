@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Waiter;
+import io.holdfast.locks.command.CommandResult;
 import org.jspecify.annotations.Nullable;
 
 /** The place of a waiting request in the queue of one lock. */

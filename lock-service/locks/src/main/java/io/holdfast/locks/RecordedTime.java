@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.command.Command;
 import io.holdfast.raft.wire.WireReader;
 import io.holdfast.raft.wire.WireWriter;
 

@@ -2,6 +2,11 @@ package io.holdfast.locks;
 
 import io.holdfast.api.Feature;
 import io.holdfast.api.WaitEnd;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.LockKind;
+import io.holdfast.locks.command.LockName;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

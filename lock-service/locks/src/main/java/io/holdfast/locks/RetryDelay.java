@@ -1,6 +1,8 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.WaitEnd;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.PeriodClaim;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

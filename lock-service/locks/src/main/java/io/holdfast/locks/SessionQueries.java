@@ -2,6 +2,12 @@ package io.holdfast.locks;
 
 import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.view.HoldView;
+import io.holdfast.locks.view.LostHolds;
+import io.holdfast.locks.view.SessionView;
+import io.holdfast.locks.view.WaitView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

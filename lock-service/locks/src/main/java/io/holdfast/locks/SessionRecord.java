@@ -2,6 +2,9 @@ package io.holdfast.locks;
 
 import io.holdfast.api.Feature;
 import io.holdfast.api.RequestId;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.view.LostHolds;
+import io.holdfast.locks.view.SessionView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.view.Scan;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;

@@ -2,6 +2,12 @@ package io.holdfast.locks;
 
 import io.holdfast.api.Feature;
 import io.holdfast.locks.Answers.Answer;
+import io.holdfast.locks.codec.Fields;
+import io.holdfast.locks.codec.PeriodCodec;
+import io.holdfast.locks.codec.ResultCodec;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.LockKind;
+import io.holdfast.locks.command.LockValue;
 import io.holdfast.raft.wire.WireWriter;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.codec.UnknownVersionException;
 import io.holdfast.raft.spi.StateMachine.Restore;
 import io.holdfast.raft.wire.WireException;
 import io.holdfast.raft.wire.WireReader;

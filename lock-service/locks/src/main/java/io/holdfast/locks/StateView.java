@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.command.LockName;
 import io.holdfast.raft.spi.StateMachine.SnapshotView;
 import java.util.Arrays;
 import java.util.Iterator;

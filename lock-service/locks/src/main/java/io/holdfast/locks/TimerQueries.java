@@ -1,5 +1,11 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.TimedHold;
+import io.holdfast.locks.view.Scan;
+import io.holdfast.locks.view.WaitView;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,9 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.view.Scan;
+import io.holdfast.locks.view.Usage;
+import io.holdfast.locks.view.UsageVisitor;
 import java.util.function.Supplier;
 
 /** Reports the use of the limits, session by session. */

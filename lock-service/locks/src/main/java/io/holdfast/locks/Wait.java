@@ -2,6 +2,12 @@ package io.holdfast.locks;
 
 import io.holdfast.api.Limits;
 import io.holdfast.api.RequestId;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.PeriodClaim;
+import io.holdfast.locks.view.WaitView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -3,6 +3,14 @@ package io.holdfast.locks;
 import io.holdfast.api.Holder;
 import io.holdfast.api.JobTiming;
 import io.holdfast.api.Run;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.LockValue;
+import io.holdfast.locks.command.NamesLock;
+import io.holdfast.locks.command.PeriodClaim;
+import io.holdfast.locks.command.ShortText;
+import io.holdfast.locks.view.LostHolds;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

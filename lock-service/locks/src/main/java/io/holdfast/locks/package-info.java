@@ -1,7 +1,32 @@
 /**
- * The replicated state of the lock service: sessions, locks, queues and fencing tokens as a pure
- * function of the log, with the commands that change it, their results, the events they cause and
- * the canonical encoding of all of them.
+ * The replicated state machine: sessions, locks, queues, fencing tokens and jobs, and the rules
+ * that change them. Start with {@link io.holdfast.locks.LockStateMachine}, which applies commands,
+ * takes snapshots and restores them.
+ *
+ * <p>The state is a pure function of the log: no clock, no random source, no hash order. Two peers
+ * that applied one command differently would each grant the lock to another client. For the same
+ * reason a changed rule waits for a feature level, until every peer knows it.
+ *
+ * <p>The mutable state is package-private, so that only an apply can change it. All code that
+ * touches it therefore lives here, in four groups:
+ *
+ * <ul>
+ *   <li><b>Applying.</b> {@code SessionCommands}, {@code LockCommands} and {@code AdminCommands}
+ *       have one method for each command. {@code Acquiring} decides between a grant, a queue and a
+ *       refusal, {@code DeadlockSearch} finds cycles, and {@code ApplyStep} makes each change to
+ *       {@code State}.
+ *   <li><b>Snapshots.</b> {@code StateView} writes {@code SnapshotFormat} while commands go on.
+ *       {@code StateBuilder} reads it, and {@code Invariants} checks the result.
+ *   <li><b>Reading.</b> {@link io.holdfast.locks.LockQueries} and the other query classes copy from
+ *       the state into the records of {@link io.holdfast.locks.view}.
+ *   <li><b>The leader's policies.</b> {@link io.holdfast.locks.OvertakingPolicy} and {@link
+ *       io.holdfast.locks.OlderPeers} read the state to choose what the leader proposes. They
+ *       decide nothing during an apply, so they may use a clock, and may change without a feature
+ *       level.
+ * </ul>
+ *
+ * <p>This package uses {@code view}, {@code codec} and {@code command}, in this order, and none of
+ * them uses it.
  */
 @NullMarked
 package io.holdfast.locks;

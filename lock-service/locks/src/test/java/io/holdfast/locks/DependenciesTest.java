@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -34,6 +35,28 @@ class DependenciesTest {
             "java.util.function",
             "java.util.stream",
             "java.util.zip")
+        .check(CLASSES);
+  }
+
+  @Test
+  void eachPackageUsesOnlyThoseBelowIt() {
+    layeredArchitecture()
+        .consideringOnlyDependenciesInLayers()
+        .ensureAllClassesAreContainedInArchitecture()
+        .layer("machine")
+        .definedBy("io.holdfast.locks")
+        .layer("view")
+        .definedBy("io.holdfast.locks.view")
+        .layer("codec")
+        .definedBy("io.holdfast.locks.codec")
+        .layer("command")
+        .definedBy("io.holdfast.locks.command")
+        .whereLayer("machine")
+        .mayNotBeAccessedByAnyLayer()
+        .whereLayer("view")
+        .mayOnlyBeAccessedByLayers("machine")
+        .whereLayer("codec")
+        .mayOnlyBeAccessedByLayers("machine", "view")
         .check(CLASSES);
   }
 

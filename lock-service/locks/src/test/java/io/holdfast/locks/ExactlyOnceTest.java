@@ -6,6 +6,11 @@ import io.holdfast.api.AcquireMode;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.Request;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 

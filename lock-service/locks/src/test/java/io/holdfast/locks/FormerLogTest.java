@@ -2,6 +2,8 @@ package io.holdfast.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.EntryId;
 import java.io.IOException;
 import java.io.InputStream;

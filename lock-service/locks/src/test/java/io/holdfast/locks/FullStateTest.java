@@ -3,6 +3,9 @@ package io.holdfast.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Feature;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.spi.StateMachine;
 import java.util.ArrayList;

@@ -3,6 +3,10 @@ package io.holdfast.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.view.LockList;
 import io.holdfast.raft.EntryId;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

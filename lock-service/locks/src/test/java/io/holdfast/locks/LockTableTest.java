@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.locks.command.LockName;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,22 +3,28 @@ package io.holdfast.locks;
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Holder;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.Request;
 import io.holdfast.raft.EntryId;
 import java.util.List;
 
 /** A machine with a log position, and commands in few words. Invariants hold after each. */
-final class Machine {
-  final LockStateMachine machine;
+public final class Machine {
+  public final LockStateMachine machine;
   long term = 1;
   long index;
   private long sequence;
   private int checkEvery = 1;
 
-  Machine() {
+  public Machine() {
     this(new LockStateMachine());
   }
 
-  Machine(LockStateMachine machine) {
+  public Machine(LockStateMachine machine) {
     this.machine = machine;
   }
 
@@ -28,7 +34,7 @@ final class Machine {
     return this;
   }
 
-  CommandResult apply(Command command) {
+  public CommandResult apply(Command command) {
     CommandResult result = machine.apply(new EntryId(term, ++index), CommandCodec.encode(command));
     if (index % checkEvery == 0) {
       machine.checkInvariants();
@@ -37,11 +43,11 @@ final class Machine {
   }
 
   /** What the request was answered, now or when it ran. */
-  static CommandResult answer(CommandResult result) {
+  public static CommandResult answer(CommandResult result) {
     return result instanceof CommandResult.Repeated repeated ? repeated.answer() : result;
   }
 
-  long open() {
+  public long open() {
     apply(new Command.OpenSession("nonce" + index, 10_000, "test", ""));
     return index;
   }
@@ -54,11 +60,11 @@ final class Machine {
     return acquire(next(session), lock, mode);
   }
 
-  CommandResult acquire(Request request, String lock, AcquireMode mode) {
+  public CommandResult acquire(Request request, String lock, AcquireMode mode) {
     return apply(new Command.Acquire(request, LockName.of(lock), "o", mode, Command.WAIT_FOR_EVER));
   }
 
-  CommandResult lock(long session, String lock) {
+  public CommandResult lock(long session, String lock) {
     return acquire(session, lock, AcquireMode.exclusive());
   }
 
@@ -100,7 +106,7 @@ final class Machine {
         .toList();
   }
 
-  static CommandResult.Granted granted(String lock, long token, long index) {
+  public static CommandResult.Granted granted(String lock, long token, long index) {
     return new CommandResult.Granted(LockName.of(lock), new FencingToken(token), index);
   }
 }

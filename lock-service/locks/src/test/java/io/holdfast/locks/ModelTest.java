@@ -2,6 +2,14 @@ package io.holdfast.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.TimedHold;
+import io.holdfast.locks.view.LockView;
+import io.holdfast.locks.view.MachineCounts;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.spi.StateMachine;
 import java.util.ArrayList;

@@ -8,6 +8,8 @@ import io.holdfast.api.Limits;
 import io.holdfast.locks.Workers.Identity;
 import io.holdfast.locks.Workers.Program;
 import io.holdfast.locks.Workers.Worker;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.LockName;
 import io.holdfast.raft.driver.RaftNodeSettings;
 import java.util.ArrayList;
 import java.util.Arrays;

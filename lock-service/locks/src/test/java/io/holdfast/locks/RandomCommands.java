@@ -4,6 +4,16 @@ import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.LockValue;
+import io.holdfast.locks.command.Request;
+import io.holdfast.locks.command.TimedHold;
+import io.holdfast.locks.view.HoldView;
+import io.holdfast.locks.view.WaitView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -15,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Commands drawn from small spaces, so that they meet: few sessions, owners and locks, request ids
  * that repeat, tokens that are right more often than not.
  */
-final class RandomCommands {
+public final class RandomCommands {
   private static final String[] LOCKS = {"a", "b", "b/1", "c", "d/e", "s1", "s2", "é", "z"};
   private static final String[] OWNERS = {"o", "p", "owner-three"};
   private static final Limit[] TURNED = {
@@ -42,7 +52,7 @@ final class RandomCommands {
   private long sequence = 1;
   private long nonce;
 
-  RandomCommands(long seed) {
+  public RandomCommands(long seed) {
     this(seed, Integer.MAX_VALUE);
   }
 
@@ -54,13 +64,13 @@ final class RandomCommands {
     this.activatedAt = activatedAt;
   }
 
-  void opened(long session) {
+  public void opened(long session) {
     if (!sessions.contains(session)) {
       sessions.add(session);
     }
   }
 
-  Command next(LockStateMachine machine, long term) {
+  public Command next(LockStateMachine machine, long term) {
     sessions.removeIf(id -> machine.sessions().find(id).isEmpty() && random.nextInt(20) == 0);
     if (machine.capacity().counts().sessions() > 7) {
       return new Command.CloseSession(session());

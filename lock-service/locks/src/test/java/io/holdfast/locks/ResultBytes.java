@@ -1,16 +1,18 @@
 package io.holdfast.locks;
 
+import io.holdfast.locks.codec.ResultCodec;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.wire.WireException;
 import io.holdfast.raft.wire.WireReader;
 import io.holdfast.raft.wire.WireWriter;
 
 /** One result as bytes that say their version, as the samples of former releases have it. */
-final class ResultBytes {
+public final class ResultBytes {
   private static final int VERSION = 1;
 
   private ResultBytes() {}
 
-  static byte[] encode(CommandResult result) {
+  public static byte[] encode(CommandResult result) {
     WireWriter out = new WireWriter(64).u8(VERSION);
     ResultCodec.write(out, result);
     return out.toByteArray();
@@ -20,7 +22,7 @@ final class ResultBytes {
    * @throws IllegalArgumentException if the bytes are not the encoding of a result; no other
    *     exception is possible
    */
-  static CommandResult decode(byte[] bytes) {
+  public static CommandResult decode(byte[] bytes) {
     WireReader in = new WireReader(bytes);
     int version = in.u8("version");
     if (version != VERSION) {

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.Request;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.spi.StateMachine;
 import java.util.Arrays;

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Snapshots as whole arrays. */
-final class Snapshots {
+public final class Snapshots {
   private Snapshots() {}
 
-  static byte[] bytes(LockStateMachine machine) {
+  public static byte[] bytes(LockStateMachine machine) {
     return bytes(machine, 64 * 1024);
   }
 
@@ -35,7 +35,7 @@ final class Snapshots {
     return joined.toByteArray();
   }
 
-  static LockStateMachine restore(byte[] snapshot) {
+  public static LockStateMachine restore(byte[] snapshot) {
     LockStateMachine machine = new LockStateMachine();
     restore(machine, snapshot);
     return machine;

@@ -1,6 +1,8 @@
 package io.holdfast.locks;
 
 import io.holdfast.fixtures.Steps;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.Command;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.spi.StateMachine;
 import java.util.List;

@@ -2,6 +2,11 @@ package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.JobWaiter;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.Request;
 import io.holdfast.raft.EntryId;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.holdfast.server;
 
 import com.google.common.net.HostAndPort;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Limit;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;

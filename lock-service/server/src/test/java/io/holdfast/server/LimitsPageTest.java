@@ -2,7 +2,7 @@ package io.holdfast.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Limit;
 import io.holdfast.raft.core.ReplicationLimits;
 import io.holdfast.raft.driver.NodeLimits;
 import io.holdfast.service.PeerServiceSettings;

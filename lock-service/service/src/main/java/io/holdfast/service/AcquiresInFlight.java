@@ -1,6 +1,6 @@
 package io.holdfast.service;
 
-import io.holdfast.locks.Command;
+import io.holdfast.locks.command.Command;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

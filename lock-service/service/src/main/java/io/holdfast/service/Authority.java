@@ -3,7 +3,7 @@ package io.holdfast.service;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
-import io.holdfast.locks.LockName;
+import io.holdfast.locks.command.LockName;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.holdfast.service;
 
-import io.holdfast.locks.Command;
 import io.holdfast.locks.OvertakingPolicy;
+import io.holdfast.locks.command.Command;
 
 /**
  * The work that a peer does in parts, so that no turn of its loop and no command grows with the

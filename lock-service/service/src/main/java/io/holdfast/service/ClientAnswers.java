@@ -2,7 +2,7 @@ package io.holdfast.service;
 
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
-import io.holdfast.locks.LockEvent.RequestRef;
+import io.holdfast.locks.command.LockEvent.RequestRef;
 
 /** Answers the clients of this peer, and notes what follows: whose events go where, who waits. */
 final class ClientAnswers {

@@ -9,15 +9,15 @@ import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.HoldRef;
-import io.holdfast.locks.Limit;
-import io.holdfast.locks.LimitsInForce;
-import io.holdfast.locks.LockEvent.RequestRef;
-import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.LockValue;
-import io.holdfast.locks.PeriodClaim;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.LimitsInForce;
+import io.holdfast.locks.command.LockEvent.RequestRef;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.LockValue;
+import io.holdfast.locks.command.PeriodClaim;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -271,12 +271,12 @@ final class Commands {
             .toList();
   }
 
-  private static io.holdfast.locks.Request id(
+  private static io.holdfast.locks.command.Request id(
       long session, @Nullable RequestId id, long acknowledgedBelow) {
     if (id == null) {
       throw refused("requestId", null, "requestId is missing");
     }
-    return new io.holdfast.locks.Request(session, id, acknowledgedBelow);
+    return new io.holdfast.locks.command.Request(session, id, acknowledgedBelow);
   }
 
   private static String nonce(@Nullable RequestId id) {

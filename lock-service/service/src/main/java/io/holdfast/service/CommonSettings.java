@@ -1,9 +1,9 @@
 package io.holdfast.service;
 
 import io.holdfast.api.Feature;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.CommandCodec;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.Limit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.holdfast.service;
 
 import io.holdfast.api.Request;
-import io.holdfast.locks.LockEvent;
-import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.LockName;
 import java.util.function.Consumer;
 
 /**
@@ -64,7 +64,8 @@ final class DeferredAcquires {
     lockFreed = false;
     LockStateMachine machine = context.machine();
     return (looks
-            && deferred.items().stream().anyMatch(acquire -> !machine.locks().isTaken(acquire.lock())))
+            && deferred.items().stream()
+                .anyMatch(acquire -> !machine.locks().isTaken(acquire.lock())))
         || untilDueNanos() <= 0;
   }
 

@@ -1,6 +1,6 @@
 package io.holdfast.service;
 
-import io.holdfast.locks.LockEvent;
+import io.holdfast.locks.command.LockEvent;
 
 /** Counts the events of the log. */
 final class EventCounts {

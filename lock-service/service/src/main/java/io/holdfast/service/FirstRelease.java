@@ -2,9 +2,9 @@ package io.holdfast.service;
 
 import io.holdfast.api.Feature;
 import io.holdfast.api.RequestId;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -28,7 +28,8 @@ final class FirstRelease {
     LockStateMachine machine = context.machine();
     if (meant instanceof Command.ForceRelease force) {
       return machine
-          .olderPeers().forcedBefore(formerNonce(call))
+          .olderPeers()
+          .forcedBefore(formerNonce(call))
           .filter(answer -> answer.lock().equals(force.lock()))
           .map(CommandResult.Repeated::new);
     }

@@ -1,9 +1,9 @@
 package io.holdfast.service;
 
 import io.holdfast.api.Event.Cause;
-import io.holdfast.locks.HoldRef;
-import io.holdfast.locks.LockEvent;
-import io.holdfast.locks.TimedHold;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.TimedHold;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

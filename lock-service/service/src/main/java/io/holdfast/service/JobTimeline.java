@@ -10,7 +10,7 @@ import io.holdfast.api.Run;
 import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Schedule;
 import io.holdfast.locks.JobHealth;
-import io.holdfast.locks.JobView;
+import io.holdfast.locks.view.JobView;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

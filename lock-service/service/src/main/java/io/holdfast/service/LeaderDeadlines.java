@@ -1,12 +1,12 @@
 package io.holdfast.service;
 
 import io.holdfast.api.Feature;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.HoldRef;
-import io.holdfast.locks.LockEvent;
-import io.holdfast.locks.LockEvent.RequestRef;
 import io.holdfast.locks.OvertakingPolicy;
-import io.holdfast.locks.SessionView;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.LockEvent.RequestRef;
+import io.holdfast.locks.view.SessionView;
 import io.holdfast.raft.driver.ProposalFailure;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -113,7 +113,14 @@ final class LeaderDeadlines {
         break;
       }
       due.addAll(next);
-      ends += 1 + context.machine().sessions().find(next.get(0)).map(LeaderDeadlines::endsWith).orElse(0);
+      ends +=
+          1
+              + context
+                  .machine()
+                  .sessions()
+                  .find(next.get(0))
+                  .map(LeaderDeadlines::endsWith)
+                  .orElse(0);
     }
     return due;
   }

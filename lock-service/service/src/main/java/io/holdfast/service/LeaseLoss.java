@@ -1,7 +1,7 @@
 package io.holdfast.service;
 
 import io.holdfast.api.Event;
-import io.holdfast.locks.LockEvent;
+import io.holdfast.locks.command.LockEvent;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.holdfast.service;
 
-import io.holdfast.locks.Limit;
-import io.holdfast.locks.Scan;
-import io.holdfast.locks.UsageVisitor;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.view.Scan;
+import io.holdfast.locks.view.UsageVisitor;
 
 /**
  * Finds the fullest limit and the fullest share, in passes over the sessions. Every peer sweeps.

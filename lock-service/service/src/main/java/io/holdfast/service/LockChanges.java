@@ -4,10 +4,10 @@ import io.holdfast.api.Event;
 import io.holdfast.api.Event.Cause;
 import io.holdfast.api.Event.Change;
 import io.holdfast.api.Holder;
-import io.holdfast.locks.LockEvent;
-import io.holdfast.locks.LockName;
-import io.holdfast.locks.LockValue;
-import io.holdfast.locks.ShortText;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.LockValue;
+import io.holdfast.locks.command.ShortText;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the events of one log entry into what watchers see. */

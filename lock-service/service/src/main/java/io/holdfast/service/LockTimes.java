@@ -1,7 +1,7 @@
 package io.holdfast.service;
 
-import io.holdfast.locks.LockEvent;
-import io.holdfast.locks.LockEvent.RequestRef;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.LockEvent.RequestRef;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

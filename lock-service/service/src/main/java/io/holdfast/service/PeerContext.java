@@ -2,12 +2,12 @@ package io.holdfast.service;
 
 import io.holdfast.api.Feature;
 import io.holdfast.api.LeaderHint;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.CommandCodec;
-import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.MachineCounts;
 import io.holdfast.locks.MultiLockStall;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.view.MachineCounts;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.Role;

@@ -1,7 +1,7 @@
 package io.holdfast.service;
 
 import io.holdfast.api.RequestMessage;
-import io.holdfast.locks.LimitsInForce;
+import io.holdfast.locks.command.LimitsInForce;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -10,12 +10,12 @@ import io.holdfast.api.PeerBuild;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
-import io.holdfast.locks.CommandResult;
-import io.holdfast.locks.LimitsInForce;
-import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.SessionView;
-import io.holdfast.locks.ShortText;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.LimitsInForce;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.ShortText;
+import io.holdfast.locks.view.SessionView;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;
@@ -714,7 +714,12 @@ public final class PeerService implements EventLoop {
       if (freed.cause() == LockEvent.FreeCause.FORCED) {
         Holder holder = freed.holder().seen(0, ShortText.of(freed.client().description()));
         String principal =
-            context.machine().sessions().find(holder.session()).map(SessionView::principal).orElse("");
+            context
+                .machine()
+                .sessions()
+                .find(holder.session())
+                .map(SessionView::principal)
+                .orElse("");
         boolean replayed = context.node().core().isReplayed(entry);
         context
             .settings()

@@ -1,7 +1,7 @@
 package io.holdfast.service;
 
-import io.holdfast.locks.Command;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.Limit;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;

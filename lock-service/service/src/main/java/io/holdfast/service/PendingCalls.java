@@ -2,7 +2,7 @@ package io.holdfast.service;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
-import io.holdfast.locks.LockEvent.RequestRef;
+import io.holdfast.locks.command.LockEvent.RequestRef;
 import io.holdfast.raft.PeerId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

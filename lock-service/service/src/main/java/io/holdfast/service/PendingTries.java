@@ -3,9 +3,9 @@ package io.holdfast.service;
 import io.holdfast.api.Reply;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.WaitEnd;
-import io.holdfast.locks.CommandResult;
-import io.holdfast.locks.LockEvent;
-import io.holdfast.locks.LockEvent.RequestRef;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.LockEvent.RequestRef;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -102,7 +102,8 @@ final class PendingTries {
       return;
     }
     long session = pending.request().session();
-    Optional<CommandResult> answer = context.machine().sessions().answer(session, pending.request().id());
+    Optional<CommandResult> answer =
+        context.machine().sessions().answer(session, pending.request().id());
     if (answer.isPresent()) {
       if (!(answer.get() instanceof CommandResult.Queued)) {
         answer(pending, answer.get());

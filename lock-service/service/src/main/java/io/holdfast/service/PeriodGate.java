@@ -7,10 +7,10 @@ import io.holdfast.api.PeriodRequest;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.Skip;
-import io.holdfast.locks.CommandResult;
-import io.holdfast.locks.LockEvent;
-import io.holdfast.locks.LockEvent.RequestRef;
-import io.holdfast.locks.LockName;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.LockEvent.RequestRef;
+import io.holdfast.locks.command.LockName;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

@@ -8,13 +8,13 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.SessionRow;
 import io.holdfast.api.Waiter;
-import io.holdfast.locks.LockList;
-import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.LockValue;
-import io.holdfast.locks.LockView;
-import io.holdfast.locks.SessionView;
-import io.holdfast.locks.WaitView;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.LockValue;
+import io.holdfast.locks.view.LockList;
+import io.holdfast.locks.view.LockView;
+import io.holdfast.locks.view.SessionView;
+import io.holdfast.locks.view.WaitView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -113,7 +113,8 @@ final class Queries {
 
   private Reply lock(Request.GetLock ask, long appliedIndex) {
     return machine
-        .locks().find(LockName.of(ask.lock()))
+        .locks()
+        .find(LockName.of(ask.lock()))
         .map(view -> state(view, appliedIndex))
         .orElseGet(
             () ->
@@ -176,7 +177,8 @@ final class Queries {
   private Reply session(Request.GetSession ask, long appliedIndex) {
     Optional<SessionView> session = machine.sessions().find(ask.id());
     if (session.isEmpty()) {
-      String how = machine.sessions().sessionEnd(ask.id()).map(Replies::ended).orElse("is not open");
+      String how =
+          machine.sessions().sessionEnd(ask.id()).map(Replies::ended).orElse("is not open");
       return Reply.Failed.of(
           ErrorCode.SESSION_EXPIRED,
           "session",

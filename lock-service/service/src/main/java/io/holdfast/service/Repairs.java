@@ -6,11 +6,11 @@ import io.holdfast.api.PeriodOutcome;
 import io.holdfast.api.Request;
 import io.holdfast.api.Run;
 import io.holdfast.api.Schedule;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.JobView;
-import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.PeriodClaim;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.PeriodClaim;
+import io.holdfast.locks.view.JobView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -14,11 +14,11 @@ import io.holdfast.api.RunOutcome;
 import io.holdfast.api.SessionEnd;
 import io.holdfast.api.Skip;
 import io.holdfast.api.Waiter;
-import io.holdfast.locks.CommandResult;
-import io.holdfast.locks.HoldRef;
-import io.holdfast.locks.Limit;
-import io.holdfast.locks.LockName;
-import io.holdfast.locks.ShortText;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.ShortText;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -226,7 +226,9 @@ final class Replies {
   /** False for a request that waits and is only polled with a wait of 0. */
   private boolean isTrying(Request request, long session) {
     RequestId id = request.requestId();
-    return request.waitMillis() == 0 && id != null && context.machine().sessions().isTrying(session, id);
+    return request.waitMillis() == 0
+        && id != null
+        && context.machine().sessions().isTrying(session, id);
   }
 
   /** Whether all these holds stand, as far as this peer has applied the log. */
@@ -234,7 +236,10 @@ final class Replies {
     return grants.stream()
         .allMatch(
             it ->
-                context.machine().locks().isCurrent(LockName.of(it.lock()), new FencingToken(it.token())));
+                context
+                    .machine()
+                    .locks()
+                    .isCurrent(LockName.of(it.lock()), new FencingToken(it.token())));
   }
 
   /**
@@ -548,7 +553,12 @@ final class Replies {
 
   /** Nothing if the session has ended. */
   private String clientOf(long session) {
-    return context.machine().sessions().find(session).map(view -> ShortText.of(view.metadata())).orElse("");
+    return context
+        .machine()
+        .sessions()
+        .find(session)
+        .map(view -> ShortText.of(view.metadata()))
+        .orElse("");
   }
 
   /** Names the present holder if the skip names no run. One that is no attempt gets no period. */
@@ -558,7 +568,12 @@ final class Replies {
       return skip;
     }
     Run last =
-        context.machine().jobs().find(LockName.of(lock)).map(it -> it.record().lastAttempt()).orElse(null);
+        context
+            .machine()
+            .jobs()
+            .find(LockName.of(lock))
+            .map(it -> it.record().lastAttempt())
+            .orElse(null);
     if (last != null && last.outcome() == RunOutcome.RUNNING) {
       return skip.by(last);
     }
@@ -581,7 +596,8 @@ final class Replies {
   List<Holder> holdersOf(String lock) {
     return context
         .machine()
-        .locks().find(LockName.of(lock))
+        .locks()
+        .find(LockName.of(lock))
         .map(view -> view.holders().stream().limit(CommandResult.HOLDERS_MAX).toList())
         .map(first -> holders(LockName.of(lock), first))
         .orElse(List.of());

@@ -2,10 +2,10 @@ package io.holdfast.service;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.Limit;
-import io.holdfast.locks.Request;
-import io.holdfast.locks.Usage;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.Request;
+import io.holdfast.locks.view.Usage;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -222,7 +222,8 @@ final class StateShares {
     return request == null
         ? context
             .machine()
-            .sessions().knowsOpening(wish.call().principal(), ((Command.OpenSession) wish.command()).nonce())
+            .sessions()
+            .knowsOpening(wish.call().principal(), ((Command.OpenSession) wish.command()).nonce())
         : context.machine().sessions().answer(request.session(), request.id()).isPresent();
   }
 

@@ -8,12 +8,12 @@ import io.holdfast.api.Request;
 import io.holdfast.api.SessionEnd;
 import io.holdfast.api.Skip;
 import io.holdfast.api.WaitEnd;
-import io.holdfast.locks.CommandResult;
-import io.holdfast.locks.HoldView;
-import io.holdfast.locks.LockEvent;
-import io.holdfast.locks.LockEvent.RequestRef;
-import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.LockEvent.RequestRef;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.view.HoldView;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -406,7 +406,8 @@ final class Subscriptions {
   private boolean mayRead(long session, String lock) {
     return context
         .machine()
-        .sessions().find(session)
+        .sessions()
+        .find(session)
         .filter(view -> !lock.isEmpty() && redaction.mayRead(view.principal(), lock))
         .isPresent();
   }

@@ -1,14 +1,14 @@
 package io.holdfast.service;
 
 import io.holdfast.api.Feature;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.HoldRef;
-import io.holdfast.locks.LockEvent;
-import io.holdfast.locks.LockEvent.RequestRef;
-import io.holdfast.locks.Scan;
-import io.holdfast.locks.SessionView;
-import io.holdfast.locks.TimedHold;
-import io.holdfast.locks.WaitView;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.LockEvent.RequestRef;
+import io.holdfast.locks.command.TimedHold;
+import io.holdfast.locks.view.Scan;
+import io.holdfast.locks.view.SessionView;
+import io.holdfast.locks.view.WaitView;
 import io.holdfast.service.Countdowns.Stored;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -97,7 +97,12 @@ final class Timers {
     long grace =
         hold.kept()
             ? 0
-            : context.machine().sessions().find(hold.session()).map(SessionView::ttlMillis).orElse(0L);
+            : context
+                .machine()
+                .sessions()
+                .find(hold.session())
+                .map(SessionView::ttlMillis)
+                .orElse(0L);
     return hold.millis() + grace;
   }
 

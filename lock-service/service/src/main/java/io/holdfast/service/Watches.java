@@ -4,7 +4,7 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
-import io.holdfast.locks.LockEvent;
+import io.holdfast.locks.command.LockEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
-import io.holdfast.locks.LockName;
+import io.holdfast.locks.command.LockName;
 import io.holdfast.service.backup.BackupException;
 import io.holdfast.service.backup.BackupHeader;
 import io.holdfast.service.backup.BackupReader;

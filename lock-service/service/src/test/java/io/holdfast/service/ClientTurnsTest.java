@@ -255,7 +255,8 @@ class ClientTurnsTest {
     greedy.close();
     assertThat(
             cluster.world.runUntil(
-                () -> leader.machine().sessions().find(alices).orElseThrow().holds() == FLOOD, 60_000))
+                () -> leader.machine().sessions().find(alices).orElseThrow().holds() == FLOOD,
+                60_000))
         .isTrue();
   }
 

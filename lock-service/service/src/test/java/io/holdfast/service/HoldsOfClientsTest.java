@@ -12,7 +12,7 @@ import io.holdfast.api.LostHold;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
-import io.holdfast.locks.CommandCodec;
+import io.holdfast.locks.codec.CommandCodec;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;

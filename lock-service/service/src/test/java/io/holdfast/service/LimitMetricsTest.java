@@ -6,7 +6,7 @@ import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Limit;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;

@@ -199,7 +199,8 @@ class PeerServiceEdgesTest {
 
     assertThat(errorOf(refused)).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
     assertThat(errorOf(refused).definite()).isTrue();
-    assertThat(cluster.leader().machine().locks().find(io.holdfast.locks.LockName.of("y"))).isEmpty();
+    assertThat(cluster.leader().machine().locks().find(io.holdfast.locks.command.LockName.of("y")))
+        .isEmpty();
     assertThat(tried).as("a try waits for nothing").isInstanceOf(Reply.Busy.class);
     assertThat(again).as("a wait that is known already").isInstanceOf(Reply.Queued.class);
     assertThat(bySession).isInstanceOf(Reply.Queued.class);

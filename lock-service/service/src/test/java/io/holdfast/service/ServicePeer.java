@@ -1,8 +1,8 @@
 package io.holdfast.service;
 
 import io.holdfast.fixtures.Steps;
-import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.driver.EventLoop;
 import io.holdfast.raft.driver.RaftNode;

@@ -9,7 +9,7 @@ import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
-import io.holdfast.locks.LockName;
+import io.holdfast.locks.command.LockName;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.driver.NodeLimits;
 import io.holdfast.raft.driver.SnapshotPolicy;

@@ -10,8 +10,8 @@ import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
-import io.holdfast.locks.Limit;
-import io.holdfast.locks.LockName;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.LockName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,8 @@ class StateSharesTest {
   private final long session = session();
 
   private long session() {
-    cluster.world.runUntil(() -> leader.machine().capacity().limits().get(Limit.LOCKS) == LOCKS, 10_000);
+    cluster.world.runUntil(
+        () -> leader.machine().capacity().limits().get(Limit.LOCKS) == LOCKS, 10_000);
     return ((Reply.SessionOpened) ask(new Request.OpenSession("a", 60_000, "test"))).session();
   }
 
@@ -113,7 +114,8 @@ class StateSharesTest {
     }
     cluster.world.runMillis(Limits.RECALL_WAIT_MILLIS / 2);
 
-    assertThat(leader.machine().capacity().usage("alice", LockName.of("x")).places()).isEqualTo(SHARE);
+    assertThat(leader.machine().capacity().usage("alice", LockName.of("x")).places())
+        .isEqualTo(SHARE);
   }
 
   @Test
@@ -124,7 +126,8 @@ class StateSharesTest {
           .isInstanceOf(Reply.Granted.class);
       client.sendAs("alice", acquire(session, 1 + i, "other-" + i, -1));
     }
-    cluster.world.runUntil(() -> leader.machine().capacity().usage("alice").locks() == SHARE, 1_000);
+    cluster.world.runUntil(
+        () -> leader.machine().capacity().usage("alice").locks() == SHARE, 1_000);
 
     assertRefused(ask(acquire(session, 9, "y", 0)), "alice");
   }
@@ -185,7 +188,9 @@ class StateSharesTest {
     long before = leader.node().core().lastEntry().index();
     long first = client.sendAs("alice", acquire(session, 2, "y", 0));
     cluster.world.runUntil(() -> leader.node().core().lastEntry().index() > before, 1_000);
-    assertThat(leader.machine().sessions().answer(session, RequestId.of(2))).as("not applied").isEmpty();
+    assertThat(leader.machine().sessions().answer(session, RequestId.of(2)))
+        .as("not applied")
+        .isEmpty();
 
     Reply again = ask(acquire(session, 2, "y", 0));
 

@@ -11,7 +11,7 @@ import io.holdfast.api.PeriodRequest;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Limit;
 import io.holdfast.raft.driver.SnapshotPolicy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

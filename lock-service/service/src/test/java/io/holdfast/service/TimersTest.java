@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
-import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.command.LockName;
 import io.holdfast.raft.driver.SnapshotPolicy;
 import java.util.Map;
 import java.util.TreeMap;
@@ -191,7 +191,9 @@ class TimersTest {
     long session = client.openSession("a", 600_000);
     client.call(Reply.Granted.class, acquire(session, 1, "x", 0));
     client.call(Reply.Queued.class, acquire(session, 2, "x", 5_000));
-    assertThat(cluster.world.runUntil(() -> !next.machine().sessions().waits(session).isEmpty(), 1_000))
+    assertThat(
+            cluster.world.runUntil(
+                () -> !next.machine().sessions().waits(session).isEmpty(), 1_000))
         .isTrue();
     cluster.world.runMillis(1);
 
@@ -200,7 +202,8 @@ class TimersTest {
     transfer(cluster, next);
     assertThat(next.machine().sessions().waits(session)).hasSize(1);
 
-    assertThat(cluster.world.runUntil(() -> next.machine().sessions().waits(session).isEmpty(), 2_000))
+    assertThat(
+            cluster.world.runUntil(() -> next.machine().sessions().waits(session).isEmpty(), 2_000))
         .isTrue();
   }
 

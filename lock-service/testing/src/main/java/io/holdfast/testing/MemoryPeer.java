@@ -1,9 +1,9 @@
 package io.holdfast.testing;
 
-import io.holdfast.locks.Command;
-import io.holdfast.locks.CommandCodec;
-import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;

@@ -1,10 +1,10 @@
 package io.holdfast.bench.jmh;
 
 import io.holdfast.api.AcquireMode;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.CommandCodec;
-import io.holdfast.locks.LockName;
-import io.holdfast.locks.Request;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.Request;
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.message.Message;

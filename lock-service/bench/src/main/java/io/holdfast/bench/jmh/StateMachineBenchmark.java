@@ -2,12 +2,12 @@ package io.holdfast.bench.jmh;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.RequestId;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.CommandCodec;
-import io.holdfast.locks.CommandResult;
-import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.Request;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.Request;
 import io.holdfast.raft.EntryId;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -2,14 +2,14 @@ package io.holdfast.server.backup;
 
 import io.holdfast.api.Feature;
 import io.holdfast.api.Limits;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.CommandResult;
-import io.holdfast.locks.HoldRef;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.MachineCounts;
-import io.holdfast.locks.SessionView;
-import io.holdfast.locks.TimedHold;
-import io.holdfast.locks.WaitView;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.TimedHold;
+import io.holdfast.locks.view.MachineCounts;
+import io.holdfast.locks.view.SessionView;
+import io.holdfast.locks.view.WaitView;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
@@ -352,7 +352,10 @@ public final class BackupRestore {
     restore.requireFree();
     if (!restore.machine.capacity().counts().equals(written)) {
       throw new BackupException(
-          "the backup cannot be restored: " + written + " loads as " + restore.machine.capacity().counts());
+          "the backup cannot be restored: "
+              + written
+              + " loads as "
+              + restore.machine.capacity().counts());
     }
   }
 

@@ -11,8 +11,8 @@ import static io.holdfast.server.config.ConfigTypes.url;
 import static io.holdfast.server.config.ConfigTypes.wholeNumber;
 
 import io.holdfast.api.Limits;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.Limit;
 import io.holdfast.raft.driver.SnapshotPolicy;
 import io.holdfast.service.PeerServiceSettings;
 import io.holdfast.service.PeriodSettings;

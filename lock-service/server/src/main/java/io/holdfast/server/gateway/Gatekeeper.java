@@ -5,7 +5,7 @@ import io.holdfast.api.Holder;
 import io.holdfast.api.Permission;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
-import io.holdfast.locks.LockName;
+import io.holdfast.locks.command.LockName;
 import io.holdfast.server.security.CurrentPrincipals;
 import io.holdfast.server.security.Principal;
 import io.holdfast.server.security.Principals;

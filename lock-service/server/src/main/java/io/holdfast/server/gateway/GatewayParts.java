@@ -3,8 +3,8 @@ package io.holdfast.server.gateway;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
-import io.holdfast.locks.Limit;
-import io.holdfast.locks.LimitsInForce;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.LimitsInForce;
 import io.holdfast.service.PeerPort;
 
 /** What all event loops of one gateway share. Everything in it may be used by any thread. */

@@ -1,6 +1,6 @@
 package io.holdfast.server.peer;
 
-import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.PeerId;

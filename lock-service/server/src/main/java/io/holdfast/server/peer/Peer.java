@@ -2,10 +2,10 @@ package io.holdfast.server.peer;
 
 import io.holdfast.api.PeerBuild;
 import io.holdfast.api.RequestMessage;
-import io.holdfast.locks.CommandResult;
-import io.holdfast.locks.Limit;
-import io.holdfast.locks.LimitsInForce;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.command.LimitsInForce;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.driver.EventLoop;

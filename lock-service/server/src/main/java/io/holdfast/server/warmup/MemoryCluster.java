@@ -1,7 +1,7 @@
 package io.holdfast.server.warmup;
 
-import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;

@@ -9,12 +9,12 @@ import io.holdfast.api.ProtocolException;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.CommandCodec;
-import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.LockValue;
-import io.holdfast.locks.UnknownVersionException;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.codec.UnknownVersionException;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.LockValue;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;
@@ -228,8 +228,8 @@ enum FuzzTarget implements FuzzSubject {
     }
   }
 
-  private static io.holdfast.locks.Request request(long sequence) {
-    return new io.holdfast.locks.Request(1, RequestId.of(sequence), 0);
+  private static io.holdfast.locks.command.Request request(long sequence) {
+    return new io.holdfast.locks.command.Request(1, RequestId.of(sequence), 0);
   }
 
   /** One session holds a lock with a value, and waits for it once more; another one has ended. */

@@ -2,7 +2,7 @@ package io.holdfast.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;

@@ -13,7 +13,7 @@ import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.RequestMessage;
 import io.holdfast.cli.cluster.Ports;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Limit;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;

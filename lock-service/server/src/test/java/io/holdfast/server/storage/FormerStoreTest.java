@@ -2,8 +2,8 @@ package io.holdfast.server.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryType;

@@ -1,9 +1,9 @@
 package io.holdfast.service.backup;
 
-import io.holdfast.locks.Limit;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.SessionView;
-import io.holdfast.locks.UnknownVersionException;
+import io.holdfast.locks.codec.UnknownVersionException;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.view.SessionView;
 import io.holdfast.raft.spi.StateMachine;
 import io.holdfast.raft.wire.WireReader;
 import java.io.BufferedInputStream;
@@ -38,7 +38,8 @@ public final class BackupReader {
      * were opened after the backup count too, so this is the longest TTL that the cluster allowed.
      */
     public long leaseMillisMax() {
-      return Math.max(longestTtlMillis(), machine.capacity().limits().get(Limit.TTL_CEILING_MILLIS));
+      return Math.max(
+          longestTtlMillis(), machine.capacity().limits().get(Limit.TTL_CEILING_MILLIS));
     }
 
     /** The longest TTL of the sessions in the backup. */

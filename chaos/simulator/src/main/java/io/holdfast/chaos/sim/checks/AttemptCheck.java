@@ -11,7 +11,7 @@ import io.holdfast.chaos.sim.plan.Fleet;
 import io.holdfast.client.Lease;
 import io.holdfast.client.PeriodResult;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.PeriodClaim;
+import io.holdfast.locks.command.PeriodClaim;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.HashMap;

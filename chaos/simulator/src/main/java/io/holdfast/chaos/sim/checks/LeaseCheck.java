@@ -11,7 +11,7 @@ import io.holdfast.chaos.sim.cluster.Ledger.Entry;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LossReason;
-import io.holdfast.locks.Command;
+import io.holdfast.locks.command.Command;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.HashMap;

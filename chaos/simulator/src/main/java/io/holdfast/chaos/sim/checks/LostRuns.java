@@ -2,7 +2,7 @@ package io.holdfast.chaos.sim.checks;
 
 import io.holdfast.chaos.sim.cluster.Ledger.Entry;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
-import io.holdfast.locks.Command;
+import io.holdfast.locks.command.Command;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.concurrent.TimeUnit;
 

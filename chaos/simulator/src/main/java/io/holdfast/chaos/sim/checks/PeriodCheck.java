@@ -21,7 +21,7 @@ import io.holdfast.client.OutcomeUnknownException;
 import io.holdfast.client.PeriodResult;
 import io.holdfast.client.SessionLostException;
 import io.holdfast.client.UnavailableException;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Limit;
 import io.holdfast.raft.sim.SimWorld;
 import java.time.Instant;
 import java.util.ArrayList;

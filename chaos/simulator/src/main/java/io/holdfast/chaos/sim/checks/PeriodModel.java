@@ -4,7 +4,7 @@ import io.holdfast.api.JobRecord;
 import io.holdfast.api.Run;
 import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Skip;
-import io.holdfast.locks.PeriodClaim;
+import io.holdfast.locks.command.PeriodClaim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

@@ -19,7 +19,7 @@ import io.holdfast.chaos.sim.checks.LockModel.Hold;
 import io.holdfast.chaos.sim.checks.LockModel.Lock;
 import io.holdfast.chaos.sim.checks.SessionModel.Stored;
 import io.holdfast.chaos.sim.plan.Tenancy;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Limit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.holdfast.chaos.sim.checks;
 
 import io.holdfast.chaos.sim.cluster.ServicePeer;
-import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.SnapshotDescriptor;

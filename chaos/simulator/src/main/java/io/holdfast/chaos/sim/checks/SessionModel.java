@@ -7,7 +7,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.chaos.sim.plan.Tenancy;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Limit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -7,11 +7,11 @@ import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.chaos.sim.plan.Sizes;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.CommandResult;
-import io.holdfast.locks.Limit;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.MachineCounts;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.view.MachineCounts;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.service.Batch;
@@ -61,7 +61,8 @@ final class SizeCheck implements Ledger.Listener, ClientNetwork.Tap, ServicePeer
       if (state.capacity().counts().bytes() < sizes.machine().stateBytesMax() / 2) {
         world.violate(
             CHECK,
-            "%s gets %s in a state of %s".formatted(entry.command(), refusal, state.capacity().counts()));
+            "%s gets %s in a state of %s"
+                .formatted(entry.command(), refusal, state.capacity().counts()));
       }
     }
   }

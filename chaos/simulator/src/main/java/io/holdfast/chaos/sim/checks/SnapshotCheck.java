@@ -1,8 +1,8 @@
 package io.holdfast.chaos.sim.checks;
 
-import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.MachineSizes;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.raft.spi.StateMachine;
@@ -74,7 +74,12 @@ final class SnapshotCheck {
     period = next;
     periods++;
     if (!next.copy.capacity().counts().equals(original.capacity().counts())) {
-      violate(next, "restores " + next.copy.capacity().counts() + " instead of " + original.capacity().counts());
+      violate(
+          next,
+          "restores "
+              + next.copy.capacity().counts()
+              + " instead of "
+              + original.capacity().counts());
     }
   }
 

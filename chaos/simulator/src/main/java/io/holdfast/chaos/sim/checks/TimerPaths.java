@@ -9,7 +9,7 @@ import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.chaos.sim.plan.Plan;
-import io.holdfast.locks.Command;
+import io.holdfast.locks.command.Command;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.Timing;
 import io.holdfast.raft.message.Message;

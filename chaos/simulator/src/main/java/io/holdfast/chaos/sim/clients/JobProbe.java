@@ -10,8 +10,8 @@ import io.holdfast.api.RequestId;
 import io.holdfast.chaos.sim.checks.SessionCheck;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.random.RandomGenerator;
 

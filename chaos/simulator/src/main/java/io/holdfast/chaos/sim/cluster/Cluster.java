@@ -5,7 +5,7 @@ import io.holdfast.chaos.sim.plan.Jobs;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.chaos.sim.plan.Sizes;
 import io.holdfast.chaos.sim.plan.Tenancy;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Limit;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;

@@ -5,14 +5,14 @@ import io.holdfast.api.Holder;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Waiter;
-import io.holdfast.locks.Command;
-import io.holdfast.locks.CommandCodec;
-import io.holdfast.locks.CommandResult;
-import io.holdfast.locks.HoldRef;
-import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.LockView;
-import io.holdfast.locks.PeriodClaim;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.PeriodClaim;
+import io.holdfast.locks.view.LockView;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
@@ -311,7 +311,8 @@ public final class Ledger implements ServicePeer.Listener {
     }
     for (LockName name : followed) {
       machine
-          .locks().find(name)
+          .locks()
+          .find(name)
           .filter(it -> it.changedAt() == entry.index())
           .ifPresent(it -> compare(it, entry));
     }

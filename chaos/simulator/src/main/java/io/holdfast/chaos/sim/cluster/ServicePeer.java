@@ -1,8 +1,8 @@
 package io.holdfast.chaos.sim.cluster;
 
 import io.holdfast.chaos.sim.plan.Sizes;
-import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.driver.EventLoop;
 import io.holdfast.raft.driver.ForwardingListener;

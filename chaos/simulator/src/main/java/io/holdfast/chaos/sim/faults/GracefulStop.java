@@ -6,7 +6,7 @@ import io.holdfast.api.Request;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.DirectClient;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
-import io.holdfast.locks.LockName;
+import io.holdfast.locks.command.LockName;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.Random;
 import java.util.function.LongSupplier;
@@ -68,7 +68,10 @@ final class GracefulStop {
   }
 
   private void checkFree(String lock, Reply.Failed refusal) {
-    if (cluster.leader().filter(it -> it.machine().locks().isTaken(LockName.of(lock))).isPresent()) {
+    if (cluster
+        .leader()
+        .filter(it -> it.machine().locks().isTaken(LockName.of(lock)))
+        .isPresent()) {
       world.violate("history", lock + " is held, although its acquire got " + refusal);
     }
   }

@@ -7,7 +7,7 @@ import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
-import io.holdfast.locks.Limit;
+import io.holdfast.locks.command.Limit;
 import io.holdfast.raft.driver.SnapshotPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
