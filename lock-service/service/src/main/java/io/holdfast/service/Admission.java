@@ -36,7 +36,7 @@ final class Admission {
   private final PromptRefusals promptRefusals;
   private final long holdNanos;
   private final PendingCalls calls;
-  private final Subscriptions subscriptions;
+  private final ClientEvents events;
   private final ApplyLag lag = new ApplyLag();
   private @Nullable Long sentAwayNanos;
   private @Nullable Long leaderlessSinceNanos;
@@ -46,15 +46,14 @@ final class Admission {
   private @Nullable String degradedReason;
   private volatile @Nullable String shortage;
 
-  Admission(
-      PeerContext context, PendingCalls calls, Subscriptions subscriptions, Forwarder forwarder) {
+  Admission(PeerContext context, PendingCalls calls, ClientEvents events, Forwarder forwarder) {
     this.context = context;
     this.forwarder = forwarder;
     this.holdNanos = context.settings().times().holdNanos();
     // A repetition may first wait for one hold, and its client pause for another.
     this.promptRefusals = new PromptRefusals(2 * holdNanos);
     this.calls = calls;
-    this.subscriptions = subscriptions;
+    this.events = events;
   }
 
   /**
@@ -112,7 +111,7 @@ final class Admission {
     if (!context.isMember()) {
       return Refusals.notMember(context.isRemoved());
     }
-    if (MembershipRequests.cutsOff(context, request)) {
+    if (MemberChecks.cutsOff(context, request)) {
       return Reply.Failed.of(
           ErrorCode.UNAVAILABLE,
           context.self() + " would not hear the outcome of its own move; send it to another peer");
@@ -123,11 +122,10 @@ final class Admission {
     if (calls.count() >= bounds.callsMax()) {
       return Refusals.notTaken(ErrorCode.OVERLOADED);
     }
-    if (request instanceof Request.Attach attach
-        && !subscriptions.hasRoomToAttach(attach.session())) {
+    if (request instanceof Request.Attach attach && !events.hasRoomToAttach(attach.session())) {
       return Refusals.limit("session", bounds.attachmentsMax(), "attached sessions");
     }
-    return subscriptions.refusalOfWait(request, channel, client);
+    return events.refusalOfWait(request, channel, client);
   }
 
   /** Why a request that another peer forwarded is refused, or null if it is not. */

@@ -33,8 +33,8 @@ public enum Batch {
   KEEP_ALIVES(1_024),
   /** Acquires that wait to share a commit. */
   DEFERRED_ACQUIRES(1_024),
-  /** Requests or answers in one frame between peers. */
-  FORWARDED(ForwardCodec.ITEMS_MAX),
+  /** Requests or answers in one frame between peers. A peer refuses a frame with more. */
+  FORWARDED(4_096),
   /** Watches, and events for them, that one turn looks at. That takes about 0.1 ms. */
   WATCH_STEPS(1_024),
   /** Jobs that one turn judges. */

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * order of arrival.
  */
 final class BatchWindow<T> {
-  private final PeerContext context;
+  private final PeerClock clock;
   private final long nanosMax;
   private final int countMax;
   private final ArrayDeque<T> items = new ArrayDeque<>();
@@ -20,8 +20,8 @@ final class BatchWindow<T> {
    * @param microsMax how long the first item waits at most
    * @param countMax how many items wait at most
    */
-  BatchWindow(PeerContext context, long microsMax, int countMax) {
-    this.context = context;
+  BatchWindow(PeerClock clock, long microsMax, int countMax) {
+    this.clock = clock;
     this.nanosMax = TimeUnit.MICROSECONDS.toNanos(microsMax);
     this.countMax = countMax;
   }
@@ -32,7 +32,7 @@ final class BatchWindow<T> {
 
   void add(T item) {
     if (items.isEmpty()) {
-      dueNanos = context.nowNanos() + nanosMax;
+      dueNanos = clock.nowNanos() + nanosMax;
     }
     items.add(item);
   }
@@ -45,7 +45,7 @@ final class BatchWindow<T> {
   long untilDueNanos() {
     return items.isEmpty()
         ? Long.MAX_VALUE
-        : isFull() ? 0 : Math.max(0, dueNanos - context.nowNanos());
+        : isFull() ? 0 : Math.max(0, dueNanos - clock.nowNanos());
   }
 
   /** Gives all collected items to the taker. */

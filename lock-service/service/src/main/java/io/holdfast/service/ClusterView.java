@@ -9,7 +9,6 @@ import io.holdfast.locks.command.LimitsInForce;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
-import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.Role;
 import io.holdfast.raft.driver.NodeStatus;
 import io.holdfast.raft.spi.LinkState;
@@ -36,19 +35,13 @@ final class ClusterView {
             told.requestsInFlightMax(),
             told.frameBytesMax()),
         io.holdfast.api.Limits.FEATURE_LEVEL,
-        identity(founding(context)),
+        identity(context.founding()),
         context.machine().level());
-  }
-
-  /** The number that the cluster drew, once it is committed: until then it may be replaced. */
-  static long founding(PeerContext context) {
-    RaftCore core = context.node().core();
-    return core.configurationAt(core.commitIndex()).configuration().founding();
   }
 
   /** Then its indexes may never be those of a cluster, and it has no identity that says so. */
   static boolean awaitsRestoredCluster(PeerContext context) {
-    return founding(context) == Configuration.RESTORED && context.leader() == null;
+    return context.founding() == Configuration.RESTORED && context.leader() == null;
   }
 
   /** The identity of the cluster as clients see it; null while it has none. */
@@ -58,11 +51,11 @@ final class ClusterView {
         : HexFormat.of().toHexDigits(founding);
   }
 
-  static Reply of(PeerContext context) {
+  static Reply of(PeerContext context, PeerBuilds builds) {
     NodeStatus status = context.node().status();
     List<PeerRow> rows = new ArrayList<>();
     for (Member member : status.configuration().members().values()) {
-      rows.add(row(member, status, context.builds(), context.node().linkTo(member.id())));
+      rows.add(row(member, status, builds, context.node().linkTo(member.id())));
     }
     return new Reply.ClusterState(
         status.self().toString(),

@@ -31,7 +31,7 @@ final class DeferredAcquires {
     this.context = context;
     this.deferred =
         new BatchWindow<>(
-            context,
+            context.clock(),
             context.settings().batching().acquireMicros(),
             context.sizeOf(Batch.DEFERRED_ACQUIRES));
   }

@@ -14,18 +14,17 @@ import java.util.Optional;
  * lead next while the feature level is 0, and to the answers that it stored.
  */
 final class FirstRelease {
-  private final PeerContext context;
+  private final LockStateMachine machine;
 
   /** Proposed at level 0 and not applied yet, oldest first. */
   private final Deque<Command> inFlight = new ArrayDeque<>();
 
-  FirstRelease(PeerContext context) {
-    this.context = context;
+  FirstRelease(LockStateMachine machine) {
+    this.machine = machine;
   }
 
   /** The stored answer to a request that the log would not recognise as a retry. */
   Optional<CommandResult> doneBefore(Call call, Command meant) {
-    LockStateMachine machine = context.machine();
     if (meant instanceof Command.ForceRelease force) {
       return machine
           .olderPeers()
@@ -38,7 +37,6 @@ final class FirstRelease {
 
   /** The command in the form that the log needs now. */
   Command worded(Call call, Command meant) {
-    LockStateMachine machine = context.machine();
     if (meant instanceof Command.ForceRelease force) {
       Command.ForceRelease former = new Command.ForceRelease(formerNonce(call), force.lock());
       boolean isFree =
@@ -57,14 +55,14 @@ final class FirstRelease {
   }
 
   private boolean isUsed(String nonce) {
-    return context.machine().olderPeers().forcedBefore(nonce).isPresent()
+    return machine.olderPeers().forcedBefore(nonce).isPresent()
         || inFlight.stream()
             .anyMatch(
                 it -> it instanceof Command.ForceRelease force && force.nonce().equals(nonce));
   }
 
   void proposed(Command command) {
-    if (!Feature.SEPARATE_HOLDS.isIn(context.machine().level())) {
+    if (!Feature.SEPARATE_HOLDS.isIn(machine.level())) {
       inFlight.add(command);
     }
   }

@@ -42,6 +42,7 @@ final class Forwarder {
   static final int ASKERS_MAX = 256;
 
   private final PeerContext context;
+  private final PeerBuilds builds;
   private final CallSink sink;
   private final Consumer<Call> taker;
   private final long life;
@@ -59,10 +60,11 @@ final class Forwarder {
   /**
    * @param taker takes a request of another peer if this one leads
    */
-  Forwarder(PeerContext context, CallSink sink, Consumer<Call> taker) {
+  Forwarder(PeerContext context, PeerBuilds builds, CallSink sink, Consumer<Call> taker) {
     this.context = context;
     this.sink = sink;
     this.taker = taker;
+    this.builds = builds;
     this.life = context.random().nextLong();
     this.ping = new LeaderPing(context.settings().times().holdNanos());
   }
@@ -154,7 +156,7 @@ final class Forwarder {
       ping.answered(from, !underWay.isEmpty(), context.nowNanos());
     } else if (frame instanceof ForwardFrame.Answers builds
         && builds.origin() == PeerBuilds.ORIGIN) {
-      builds.answers().forEach(build -> context.builds().received(from, build));
+      builds.answers().forEach(build -> this.builds.received(from, build));
     } else if (frame instanceof ForwardFrame.Shortage) {
       context.node().core().runsShort(from);
     }
@@ -305,8 +307,8 @@ final class Forwarder {
                 olderLeader = hasUnknownField ? from : olderLeader;
                 call.setMayHaveEffect(false);
                 sink.notTaken(call, ErrorCode.NO_LEADER);
-              } else if (hasUnknownField && PeriodGate.concerns(call.request())) {
-                sink.finish(call, PeriodGate.notInForce(call.request()), answer.appliedIndex());
+              } else if (hasUnknownField && PeriodLevels.concerns(call.request())) {
+                sink.finish(call, PeriodLevels.notInForce(call.request()), answer.appliedIndex());
               } else if (decoded instanceof Reply.Failed failed && "op".equals(failed.field())) {
                 sink.finish(call, call.request().op().notInForce(), answer.appliedIndex());
               } else {

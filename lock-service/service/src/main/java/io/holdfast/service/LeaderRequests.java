@@ -64,12 +64,12 @@ final class LeaderRequests {
     this.queries = queries;
     this.replies = replies;
     this.deferred = new DeferredAcquires(context);
-    this.firstRelease = new FirstRelease(context);
+    this.firstRelease = new FirstRelease(context.machine());
     this.periods = new PeriodGate(context);
-    this.lockTimes = new LockTimes(context);
+    this.lockTimes = new LockTimes(context.clock(), context.metrics());
     this.keepAlives =
         new BatchWindow<>(
-            context,
+            context.clock(),
             context.settings().batching().keepAliveMicros(),
             context.sizeOf(Batch.KEEP_ALIVES));
     this.members = new MembershipRequests(context, sink, this::confirmed);
@@ -254,7 +254,7 @@ final class LeaderRequests {
         return;
       }
     }
-    Reply.Failed refusal = PeriodGate.concerns(call.request()) ? periods.refusal(call) : null;
+    Reply.Failed refusal = PeriodLevels.concerns(call.request()) ? periods.refusal(call) : null;
     if (refusal != null) {
       finish(call, refusal);
       return;

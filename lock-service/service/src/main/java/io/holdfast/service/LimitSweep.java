@@ -1,5 +1,6 @@
 package io.holdfast.service;
 
+import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.command.Limit;
 import io.holdfast.locks.view.Scan;
 import io.holdfast.locks.view.UsageVisitor;
@@ -9,29 +10,33 @@ import io.holdfast.locks.view.UsageVisitor;
  */
 final class LimitSweep implements UsageVisitor {
 
-  private final PeerContext context;
+  private final PeerMetrics metrics;
+  private final LockStateMachine machine;
+  private final PeerServiceSettings settings;
+  private final Batch.Sizes sizes;
   private Scan scan;
   private LimitUse fullestLimit = LimitUse.NONE;
   private LimitUse fullestShare = LimitUse.NONE;
 
-  LimitSweep(PeerContext context) {
-    this.context = context;
-    this.scan = context.machine().capacity().scanUsage(this);
+  LimitSweep(
+      PeerMetrics metrics,
+      LockStateMachine machine,
+      PeerServiceSettings settings,
+      Batch.Sizes sizes) {
+    this.metrics = metrics;
+    this.machine = machine;
+    this.settings = settings;
+    this.sizes = sizes;
+    this.scan = machine.capacity().scanUsage(this);
   }
 
   /** Looks at the next slice, and publishes the result after the last. */
-  void advance(ClientShares waits, ClientShares watches) {
-    if (scan.advance(context.sizeOf(Batch.SESSIONS_SWEPT))) {
-      context
-          .metrics()
-          .setFullest(
-              fullestLimit.orFuller(waits.use("waits")).orFuller(watches.use("watches")),
-              fullestShare
-                  .orFuller(waits.largestShare("waits"))
-                  .orFuller(watches.largestShare("watches")));
+  void advance(LimitUse ownLimit, LimitUse ownShare) {
+    if (scan.advance(sizes.of(Batch.SESSIONS_SWEPT))) {
+      metrics.setFullest(fullestLimit.orFuller(ownLimit), fullestShare.orFuller(ownShare));
       fullestLimit = LimitUse.NONE;
       fullestShare = LimitUse.NONE;
-      scan = context.machine().capacity().scanUsage(this);
+      scan = machine.capacity().scanUsage(this);
     }
   }
 
@@ -50,14 +55,14 @@ final class LimitSweep implements UsageVisitor {
 
   @Override
   public void client(String client, boolean isPrincipal, Limit limit, long used) {
-    long share = Share.of(all(limit), context.settings().sharePercent());
+    long share = Share.of(all(limit), settings.sharePercent());
     if (LimitUse.percent(used, share) > fullestShare.percent()
-        && !(isPrincipal && context.settings().authority().isAdministrator(client))) {
+        && !(isPrincipal && settings.authority().isAdministrator(client))) {
       fullestShare = new LimitUse(limit.field(), "client " + client, used, share);
     }
   }
 
   private long all(Limit limit) {
-    return context.machine().capacity().limits().get(limit);
+    return machine.capacity().limits().get(limit);
   }
 }

@@ -12,11 +12,13 @@ import java.util.Map;
 final class LockTimes {
   private static final int WAITS_MAX = 100_000;
 
-  private final PeerContext context;
+  private final PeerClock clock;
+  private final PeerMetrics metrics;
   private final Map<RequestRef, Long> queuedNanos = new LinkedHashMap<>();
 
-  LockTimes(PeerContext context) {
-    this.context = context;
+  LockTimes(PeerClock clock, PeerMetrics metrics) {
+    this.clock = clock;
+    this.metrics = metrics;
   }
 
   void rest() {
@@ -25,17 +27,17 @@ final class LockTimes {
 
   void event(LockEvent event) {
     if (event instanceof LockEvent.Queued queued && queuedNanos.size() < WAITS_MAX) {
-      queuedNanos.putIfAbsent(queued.request(), context.nowNanos());
+      queuedNanos.putIfAbsent(queued.request(), clock.nowNanos());
     } else if (event instanceof LockEvent.WaitGranted granted) {
       Long since = queuedNanos.remove(granted.request());
       if (since != null) {
-        context.metrics().record(PeerTimer.LOCK_WAIT, context.nowNanos() - since);
+        metrics.record(PeerTimer.LOCK_WAIT, clock.nowNanos() - since);
       }
     } else if (event instanceof LockEvent.WaitEnded ended) {
       queuedNanos.remove(ended.request());
     } else if (event instanceof LockEvent.Freed freed) {
-      long millis = context.millisSince(freed.holder().grantedAt());
-      context.metrics().record(PeerTimer.LOCK_HOLD, millis * 1_000_000);
+      long millis = clock.millisSince(freed.holder().grantedAt());
+      metrics.record(PeerTimer.LOCK_HOLD, millis * 1_000_000);
     }
   }
 }

@@ -19,7 +19,6 @@ import io.holdfast.raft.membership.MembershipChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -101,26 +100,13 @@ final class MembershipRequests {
     return known != null && known.hasAddressesOf(member);
   }
 
-  /** Whether the request would make the other peers send to an address where this one is not. */
-  static boolean cutsOff(PeerContext context, Request request) {
-    if (!(request instanceof Request.MoveMember move)) {
-      return false;
-    }
-    RaftCore core = context.node().core();
-    return parse(move.peer()).filter(context::isSelf).isPresent()
-        && !core.configuration().voters().equals(Set.of(context.self()))
-        && core.contacts().stream()
-            .anyMatch(
-                it -> context.isSelf(it.id()) && !it.peerAddress().equals(move.peerAddress()));
-  }
-
   /** Followers answer a moved leader at its new address, so the leader leaves that to another. */
   private void move(Call call, Member to) {
     if (!Feature.MEMBER_MOVES.isIn(context.machine().level())) {
       finish(call, Op.MOVE_MEMBER.notInForce());
-    } else if (ClusterView.founding(context) == 0) { // and so its members send no introductions
+    } else if (context.founding() == 0) { // and so its members send no introductions
       finish(call, refusal(null, "the upgrade is complete once every member responds; retry then"));
-    } else if (cutsOff(context, call.request())) {
+    } else if (MemberChecks.cutsOff(context, call.request())) {
       handOver(call, mostUpToDate(), () -> offerAgain(call));
     } else {
       change(call, it -> has(it, to), MembershipChange.move(to));
@@ -158,7 +144,9 @@ final class MembershipRequests {
   /** A refused addition names the field {@code peer} only if that id can never be used again. */
   private @Nullable PeerId retiredPeer(Request request) {
     return request instanceof Request.AddMember add
-        ? parse(add.peer()).filter(id -> configuration().retired().contains(id)).orElse(null)
+        ? MemberChecks.peerOf(add.peer())
+            .filter(id -> configuration().retired().contains(id))
+            .orElse(null)
         : null;
   }
 
@@ -276,18 +264,9 @@ final class MembershipRequests {
   }
 
   private static PeerId peer(String text) {
-    return parse(text)
+    return MemberChecks.peerOf(text)
         .orElseThrow(
             () -> wrong("peer", text, "is not a peer; write its number, such as 4 or peer-4"));
-  }
-
-  private static Optional<PeerId> parse(String text) {
-    try {
-      return Optional.of(
-          new PeerId(Integer.parseInt(text.startsWith("peer-") ? text.substring(5) : text)));
-    } catch (IllegalArgumentException notOne) {
-      return Optional.empty();
-    }
   }
 
   private static String address(String field, String text) {

@@ -3,41 +3,27 @@ package io.holdfast.service;
 import io.holdfast.api.Feature;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.locks.LockStateMachine;
-import io.holdfast.locks.MultiLockStall;
 import io.holdfast.locks.codec.CommandCodec;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
-import io.holdfast.locks.view.MachineCounts;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.Role;
-import io.holdfast.raft.driver.NodeStatus;
 import io.holdfast.raft.driver.RaftNode;
-import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Shared by all parts of a peer's request handling: the node, the state, the time of the turn. */
 final class PeerContext {
-  /** Finding the oldest contended hold visits every lock with a queue, so not at each turn. */
-  private static final long CONTENTION_SCAN_NANOS = 1_000_000_000L;
-
-  /** A shorter wait behind a multi-lock needs no explanation. */
-  private static final long STALL_MILLIS = 2_000;
-
-  /** Longer than the longest heartbeat interval that can be configured. */
-  private static final long SILENT_VOTER_NANOS = 15_000_000_000L;
-
   private final PeerId self;
   private final PeerServiceSettings settings;
   private final LockStateMachine machine;
   private final RandomGenerator random;
   private final Batch.Sizes sizes;
-  private final PeerBuilds builds = new PeerBuilds(this);
   private final PeerMetrics metrics = new PeerMetrics();
-  private final AppliedTimes appliedTimes = new AppliedTimes();
+  private final PeerClock clock = new PeerClock();
   private @Nullable RaftNode<CommandResult> node;
-  private long nowNanos;
   private long appliedIndex;
   private boolean asRestored;
   private Role role = Role.FOLLOWER;
@@ -46,13 +32,6 @@ final class PeerContext {
   private boolean ready;
   private @Nullable LeaderHint leaderHint;
   private boolean nodeAsked;
-  private long contentionScanNanos;
-  private @Nullable JobSweep jobSweep;
-
-  PeerContext(
-      PeerId self, PeerServiceSettings settings, LockStateMachine machine, RandomGenerator random) {
-    this(self, settings, machine, random, Batch.Sizes.DEFAULT);
-  }
 
   PeerContext(
       PeerId self,
@@ -102,9 +81,13 @@ final class PeerContext {
     return metrics;
   }
 
+  PeerClock clock() {
+    return clock;
+  }
+
   /** The time at which the current turn began. */
   long nowNanos() {
-    return nowNanos;
+    return clock.nowNanos();
   }
 
   /** The wall clock, on which no safety may depend. */
@@ -115,10 +98,6 @@ final class PeerContext {
   /** The command as this peer proposes it. */
   byte[] encode(Command command) {
     return CommandCodec.encode(command, Feature.PERIODS.isIn(machine.level()) ? wallMillis() : 0);
-  }
-
-  void setNow(long value) {
-    nowNanos = value;
   }
 
   /** The last command, or the snapshot, that the local state contains. */
@@ -149,62 +128,9 @@ final class PeerContext {
     appliedIndex = index;
   }
 
-  PeerBuilds builds() {
-    return builds;
-  }
-
-  /** Remembers how much is applied by now, and sets the gauges of what all parts share. */
-  void measure(NodeStatus status) {
-    builds.announceIfDue(status.configuration().members().keySet());
-    appliedTimes.note(appliedIndex, nowNanos);
-    MachineCounts counts = machine.capacity().counts();
-    metrics.set(PeerGauge.TERM, status.term());
-    metrics.set(PeerGauge.IS_LEADER, ready ? 1 : 0);
-    metrics.set(PeerGauge.COMMIT_INDEX, status.commitIndex());
-    metrics.set(PeerGauge.APPLIED_INDEX, status.appliedIndex());
-    metrics.set(PeerGauge.TERMS_REFUSED, status.refusedTerms());
-    metrics.set(PeerGauge.FEATURE_LEVEL, machine.level());
-    metrics.set(PeerGauge.FEATURE_LEVEL_SUPPORTED, io.holdfast.api.Limits.FEATURE_LEVEL);
-    metrics.set(PeerGauge.SESSIONS, counts.sessions());
-    metrics.set(PeerGauge.LOCKS, counts.locks());
-    metrics.set(PeerGauge.HOLDS_CACHED, machine.locks().cachedHolds());
-    metrics.set(PeerGauge.STATE_BYTES, counts.bytes());
-    if (Math.abs(nowNanos - contentionScanNanos) >= CONTENTION_SCAN_NANOS) {
-      contentionScanNanos = nowNanos;
-      metrics.set(PeerGauge.JOBS, machine.jobs().count());
-      metrics.set(PeerGauge.JOBS_OVERDUE, machine.jobs().overdue(wallMillis()));
-      int reserve = settings.periods().reservePercent();
-      metrics.set(PeerGauge.JOBS_CAPACITY_PERCENT, machine.jobs().capacityPercent(reserve));
-      if (jobSweep == null) {
-        jobSweep = new JobSweep();
-      }
-      OptionalLong oldest = machine.locks().oldestContendedGrant();
-      metrics.set(
-          PeerGauge.CONTENDED_HOLD_MILLIS,
-          oldest.isPresent() ? millisSince(oldest.getAsLong()) : 0);
-      metrics.setStall(ready ? longStall() : null);
-      metrics.setSilentVoters(
-          status.peers().stream()
-              .filter(peer -> peer.silentNanos() >= SILENT_VOTER_NANOS)
-              .map(NodeStatus.PeerStatus::peer)
-              .filter(status.configuration()::isVoter)
-              .toList());
-    }
-    if (jobSweep != null && jobSweep.advance(machine, wallMillis(), sizeOf(Batch.JOBS_SWEPT))) {
-      metrics.setJobTrouble(jobSweep.found());
-      jobSweep = null;
-    }
-  }
-
-  private @Nullable MultiLockStall longStall() {
-    return MultiLockStall.oldestIn(machine)
-        .filter(it -> millisSince(it.queuedAt()) >= STALL_MILLIS)
-        .orElse(null);
-  }
-
   /** How long ago an entry was applied, at least, as far as this peer remembers. */
   long millisSince(long index) {
-    return appliedTimes.millisSince(index, nowNanos);
+    return clock.millisSince(index);
   }
 
   void setLeadership(Role newRole, long newTerm, @Nullable PeerId newLeader) {
@@ -228,6 +154,12 @@ final class PeerContext {
       leaderHint =
           member == null ? null : new LeaderHint(member.id().toString(), member.clientAddress());
     }
+  }
+
+  /** The number that the cluster drew, once it is committed: until then it may be replaced. */
+  long founding() {
+    RaftCore core = node().core();
+    return core.configurationAt(core.commitIndex()).configuration().founding();
   }
 
   /** Whether this peer takes part: it may wait to be added, or have been removed. */

@@ -3,7 +3,6 @@ package io.holdfast.service;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Feature;
-import io.holdfast.api.Holder;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.api.Op;
 import io.holdfast.api.PeerBuild;
@@ -14,8 +13,6 @@ import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.command.CommandResult;
 import io.holdfast.locks.command.LimitsInForce;
 import io.holdfast.locks.command.LockEvent;
-import io.holdfast.locks.command.ShortText;
-import io.holdfast.locks.view.SessionView;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;
@@ -25,11 +22,9 @@ import io.holdfast.raft.driver.EventLoop;
 import io.holdfast.raft.driver.NodeListener;
 import io.holdfast.raft.driver.NodeStatus;
 import io.holdfast.raft.driver.RaftNode;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -38,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One peer as its clients see it. It takes their requests, gets them served by the leader, and
- * reports the events of waits, sessions and watches. It lives on the node's event loop, wraps each
+ * reports the events of waits, sessions and events. It lives on the node's event loop, wraps each
  * of the node's turns, and has no thread, clock or socket of its own.
  *
  * <p>A leader serves a request, and a follower forwards it to the leader. Without a leader the
@@ -58,15 +53,11 @@ public final class PeerService implements EventLoop {
   private final Forwarder forwarder;
   private final HealingProbe healing;
   private final Queries queries;
-  private final Subscriptions subscriptions;
-  private final Watches watches;
-  private final HoldEnds holdEnds = new HoldEnds();
-  private final LeaseLosses losses;
-  private final LeaseLosses replayedLosses;
+  private final PeerBuilds builds;
+  private final ClientEvents events;
   private final Backups backups;
   private final Digests digests;
-  private final LimitSweep limitSweep;
-  private final ClientAnswers answers;
+  private final PeerObserver observer;
   private final Connections connections = new Connections();
   private final Admission admission;
   private final AtomicBoolean wakeAsked = new AtomicBoolean();
@@ -78,7 +69,6 @@ public final class PeerService implements EventLoop {
   private volatile boolean knowsLeader;
   private volatile List<String> clientAddresses = List.of();
   private volatile LimitsInForce limits = LimitsInForce.DEFAULTS;
-  private final RecentMinutes recent = new RecentMinutes();
 
   /**
    * A service without a node; {@link #bind} gives it one.
@@ -89,7 +79,7 @@ public final class PeerService implements EventLoop {
    */
   public PeerService(
       PeerId self, PeerServiceSettings settings, LockStateMachine machine, RandomGenerator random) {
-    this(new PeerContext(self, settings, machine, random));
+    this(self, settings, machine, random, Batch.Sizes.DEFAULT);
   }
 
   /** The same with smaller batches, which a simulated load can fill. */
@@ -99,26 +89,20 @@ public final class PeerService implements EventLoop {
       LockStateMachine machine,
       RandomGenerator random,
       Batch.Sizes sizes) {
-    this(new PeerContext(self, settings, machine, random, sizes));
-  }
-
-  private PeerService(PeerContext context) {
-    this.context = context;
+    this.context = new PeerContext(self, settings, machine, random, sizes);
+    this.builds = new PeerBuilds(context);
     this.timers = new Timers(context);
-    Replies replies = new Replies(context, timers.kept());
+    Replies replies = new Replies(context, timers::keptMillisLeft);
     this.calls = new PendingCalls(context, turns, replies, this::route, this::replied);
     this.queries = new Queries(context.machine(), replies, context::wallMillis);
     this.leaderRequests = new LeaderRequests(context, calls, queries, replies, timers);
-    this.forwarder = new Forwarder(context, calls, this::takeInTurn);
+    this.forwarder = new Forwarder(context, builds, calls, this::takeInTurn);
     this.calls.bind(forwarder);
     this.healing = new HealingProbe(context);
-    this.subscriptions = new Subscriptions(context, replies, this::push, calls::isAsking);
-    this.answers = new ClientAnswers(context, subscriptions, queries, replies, connections);
-    this.watches = new Watches(context, this::push);
-    this.losses = new LeaseLosses(context, false);
-    this.replayedLosses = new LeaseLosses(context, true);
-    this.admission = new Admission(context, calls, subscriptions, forwarder);
-    this.limitSweep = new LimitSweep(context);
+    this.events = new ClientEvents(context, connections, queries, replies, calls::isAsking);
+    this.admission = new Admission(context, calls, events, forwarder);
+    this.observer =
+        new PeerObserver(context.metrics(), machine, settings, sizes, context::millisSince);
     this.digests = new Digests(context);
     this.backups = new Backups(context, (asker, request) -> accept(asker, "", 1, request));
   }
@@ -130,7 +114,7 @@ public final class PeerService implements EventLoop {
 
   /** Sets the build that this peer reports to clients and to the other members. Any thread. */
   public void identify(PeerBuild build) {
-    context.builds().identify(build);
+    builds.identify(build);
   }
 
   /** The listener to give to the node. */
@@ -160,7 +144,7 @@ public final class PeerService implements EventLoop {
 
   /** What happened in each minute of the last hour, the newest last. Any thread. */
   public List<Minute> recentMinutes() {
-    return recent.minutes();
+    return observer.recentMinutes();
   }
 
   /**
@@ -171,7 +155,7 @@ public final class PeerService implements EventLoop {
    * @return false when the loop takes no more: the taker will not be called
    */
   public boolean pastEvents(String lock, long before, Consumer<PastEvents> taker) {
-    return context.node().execute(() -> taker.accept(watches.past(lock, before, PAST_EVENTS_MAX)));
+    return context.node().execute(() -> taker.accept(events.past(lock, before, PAST_EVENTS_MAX)));
   }
 
   /** The state of the peer. Any thread. */
@@ -278,7 +262,7 @@ public final class PeerService implements EventLoop {
 
   @Override
   public void turn(long nowNanos) {
-    context.setNow(nowNanos);
+    context.clock().setNow(nowNanos);
     boolean hearsAnew = context.node().isHeardOut();
     leaderRequests.beginTurn(nowNanos, hearsAnew);
     timers.beginTurn();
@@ -303,7 +287,7 @@ public final class PeerService implements EventLoop {
       return now;
     }
     long until = Math.min(calls.untilNextWakeNanos(), turns.untilNextWakeNanos());
-    until = Math.min(until, watches.untilNextWakeNanos());
+    until = Math.min(until, events.untilNextWakeNanos());
     if (context.isReady()) {
       until = Math.min(until, leaderRequests.untilNextWakeNanos());
     }
@@ -318,10 +302,9 @@ public final class PeerService implements EventLoop {
 
   /** Takes no more requests and tells every client to go elsewhere. On the loop. */
   public void beginStop() {
-    losses.reportOmitted();
-    replayedLosses.reportOmitted();
+    events.reportOmitted();
     if (admission.stop()) {
-      connections.channels().forEach(channel -> push(channel, new Event.GoingAway()));
+      events.tellAll(new Event.GoingAway());
       turns.serveAll();
       calls.stopHolding(ErrorCode.UNAVAILABLE);
     }
@@ -330,10 +313,7 @@ public final class PeerService implements EventLoop {
   /** Whether sessions are attached here, and another peer leads and is reachable. On the loop. */
   public boolean forwardsForSessions() {
     PeerId leader = context.leader();
-    return leader != null
-        && !context.isSelf(leader)
-        && state.ready()
-        && subscriptions.hasAttachments();
+    return leader != null && !context.isSelf(leader) && state.ready() && events.hasAttachments();
   }
 
   /** Whether every request that was taken is answered. On the loop. */
@@ -391,12 +371,12 @@ public final class PeerService implements EventLoop {
       leaderRequests.endTurn();
     }
     forwarder.endTurn();
-    watches.endTurn();
+    events.endTurn();
     backups.endTurn();
     digests.endTurn();
     Predicate<ClientChannel> leaving = admission.clientsToSendAway();
     if (leaving != null) {
-      sendAway(leaving);
+      events.sendAway(leaving);
     }
     connections.flush();
     state = admission.state();
@@ -437,12 +417,12 @@ public final class PeerService implements EventLoop {
   private @Nullable Reply answerHere(ClientChannel channel, String client, Request request) {
     return switch (request.op()) {
       case HELLO -> ClusterView.welcome(context);
-      case CLUSTER -> ClusterView.of(context);
+      case CLUSTER -> ClusterView.of(context, builds);
       case WATCH ->
           ClusterView.awaitsRestoredCluster(context)
               ? Refusals.notTaken(ErrorCode.NO_LEADER)
-              : watches.watch(channel, client, (Request.Watch) request);
-      case UNWATCH -> watches.unwatch(channel, (Request.Unwatch) request);
+              : events.watch(channel, client, (Request.Watch) request);
+      case UNWATCH -> events.unwatch(channel, (Request.Unwatch) request);
       default -> {
         if (!request.stale()) {
           yield null;
@@ -483,15 +463,7 @@ public final class PeerService implements EventLoop {
   }
 
   private void sendClientsAway() {
-    sendAway(channel -> true);
-  }
-
-  /** Also long polls and event streams over HTTP, which would wait in vain. */
-  private void sendAway(Predicate<ClientChannel> chosen) {
-    Set<ClientChannel> all = new LinkedHashSet<>(connections.channels());
-    all.addAll(subscriptions.waitingChannels());
-    all.addAll(watches.channels());
-    all.stream().filter(chosen).forEach(channel -> push(channel, new Event.GoingAway()));
+    events.sendAway(channel -> true);
   }
 
   private void takeForwarded(Call call) {
@@ -523,17 +495,11 @@ public final class PeerService implements EventLoop {
     if (reply instanceof Reply.Failed failed && failed.error() == ErrorCode.LIMIT_EXCEEDED) {
       context.metrics().refusedByLimit(call.client(), failed);
     }
-    answers.give(call, client, reply, index);
+    events.answer(call, client, reply, index);
     if (!call.request().op().isRead() && call.request().op() != Op.KEEP_ALIVE) {
       long began = call.holdUntilNanos() - context.settings().times().holdNanos();
-      recent.answered(context.nowNanos() - began);
+      observer.answered(context.nowNanos() - began);
     }
-  }
-
-  private void push(ClientChannel channel, Event event) {
-    context.metrics().add(PeerCounter.EVENTS_PUSHED);
-    channel.event(event);
-    connections.toFlush(channel);
   }
 
   private void forget(ClientChannel channel) {
@@ -544,8 +510,7 @@ public final class PeerService implements EventLoop {
   /** Drops what would answer the client, or tell it of events. */
   private void release(ClientChannel channel) {
     calls.closed(channel);
-    subscriptions.closed(channel);
-    watches.closed(channel);
+    events.closed(channel);
   }
 
   private void tellLeader() {
@@ -556,29 +521,27 @@ public final class PeerService implements EventLoop {
     wasMember = member;
     context.findLeaderHint();
     LeaderHint leader = context.leaderHint();
-    long founding = ClusterView.founding(context);
+    long founding = context.founding();
     if (!Objects.equals(leader, toldLeader) || founding != toldFounding) {
       toldLeader = leader;
       toldFounding = founding;
-      Event changed = new Event.LeaderChanged(leader, ClusterView.identity(founding));
-      connections.channels().forEach(channel -> push(channel, changed));
+      events.tellAll(new Event.LeaderChanged(leader, ClusterView.identity(founding)));
     }
   }
 
   private void measure() {
     PeerMetrics metrics = context.metrics();
-    recent.note(context.nowNanos(), metrics);
+    observer.noteTime(context.nowNanos());
     NodeStatus status = context.node().status();
     clientAddresses =
         status.configuration().members().values().stream().map(Member::clientAddress).toList();
-    context.measure(status);
+    builds.announceIfDue(status.configuration().members().keySet());
+    context.clock().noteApplied(context.appliedIndex());
+    observer.measure(status, context.isReady(), context.nowNanos());
     leaderRequests.measure(status.featureLevel());
     tellShortage();
-    losses.endIntervalIfDue();
-    replayedLosses.endIntervalIfDue();
-    limitSweep.advance(subscriptions.shares(), watches.shares());
-    metrics.set(PeerGauge.WAITERS, subscriptions.waiterCount());
-    metrics.set(PeerGauge.WATCHES, watches.count());
+    events.measure();
+    observer.sweepLimits(events.fullestLimit(), events.fullestShare());
     metrics.set(PeerGauge.CALLS, calls.count());
     metrics.set(PeerGauge.CALLS_HELD, calls.heldCount());
     metrics.set(PeerGauge.CALLS_FORWARDED, forwarder.underWayCount());
@@ -612,11 +575,7 @@ public final class PeerService implements EventLoop {
           happened(event, id);
         }
       }
-      losses.endEntry();
-      replayedLosses.endEntry();
-      if (result instanceof CommandResult.Deadlock deadlock) {
-        subscriptions.cycle(deadlock);
-      }
+      events.endEntry(result);
     }
 
     @Override
@@ -689,45 +648,20 @@ public final class PeerService implements EventLoop {
 
     private void lookAgain(long index) {
       timers.reread();
-      holdEnds.forgetAll();
-      watches.restartAfter(index);
-      subscriptions.reviewAll();
+      events.lookAgain(index);
       calls.tries().reviewAll();
     }
 
     private void happened(LockEvent event, EntryId entry) {
-      EventCounts.count(event, context.metrics());
-      Event.Cause cause = holdEnds.causeOf(event, context.machine().entryWallMillis());
-      if (event instanceof LockEvent.Freed freed) {
-        audit(freed, cause, entry);
-      }
+      observer.event(event);
+      Event.Cause cause = events.record(event, entry);
       timers.event(event);
       if (context.isReady()) {
         leaderRequests.event(event);
       }
-      subscriptions.event(event);
+      events.tellSessions(event);
       calls.tries().event(event);
-      watches.event(event, cause);
-    }
-
-    private void audit(LockEvent.Freed freed, Event.@Nullable Cause cause, EntryId entry) {
-      if (freed.cause() == LockEvent.FreeCause.FORCED) {
-        Holder holder = freed.holder().seen(0, ShortText.of(freed.client().description()));
-        String principal =
-            context
-                .machine()
-                .sessions()
-                .find(holder.session())
-                .map(SessionView::principal)
-                .orElse("");
-        boolean replayed = context.node().core().isReplayed(entry);
-        context
-            .settings()
-            .authority()
-            .lockTaken(freed.lock(), holder, principal, entry.index(), replayed);
-      } else if (cause == Event.Cause.SESSION_EXPIRED || cause == Event.Cause.MAX_HOLD) {
-        (context.node().core().isReplayed(entry) ? replayedLosses : losses).lost(freed);
-      }
+      events.tellWatchers(event, cause);
     }
   }
 }

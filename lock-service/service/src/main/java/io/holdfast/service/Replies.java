@@ -21,6 +21,7 @@ import io.holdfast.locks.command.LockName;
 import io.holdfast.locks.command.ShortText;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Replies {
   private final PeerContext context;
-  private final Countdowns<HoldRef> keeps;
+  private final ToLongFunction<HoldRef> keptMillisLeft;
 
-  Replies(PeerContext context, Countdowns<HoldRef> keeps) {
-    this.keeps = keeps;
+  Replies(PeerContext context, ToLongFunction<HoldRef> keptMillisLeft) {
+    this.keptMillisLeft = keptMillisLeft;
     this.context = context;
   }
 
@@ -548,7 +549,7 @@ final class Replies {
     return holder.seen(
         heldMillis,
         client.isEmpty() ? context.machine().locks().keptBy(hold) : client,
-        keeps.leftMillis(hold));
+        keptMillisLeft.applyAsLong(hold));
   }
 
   /** Nothing if the session has ended. */

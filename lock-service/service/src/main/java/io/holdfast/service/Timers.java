@@ -62,6 +62,11 @@ final class Timers {
     return kept;
   }
 
+  /** For how long a kept lock is still held. */
+  long keptMillisLeft(HoldRef hold) {
+    return kept.leftMillis(hold);
+  }
+
   Countdowns<RequestRef> waits() {
     return waits;
   }

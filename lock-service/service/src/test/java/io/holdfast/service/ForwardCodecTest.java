@@ -115,4 +115,9 @@ class ForwardCodecTest {
     random.nextBytes(bytes);
     return bytes;
   }
+
+  @Test
+  void aPeerAcceptsTheLargestFrameThatAnotherSends() {
+    assertThat(Batch.FORWARDED.defaultSize()).isLessThanOrEqualTo(ForwardCodec.ITEMS_MAX);
+  }
 }

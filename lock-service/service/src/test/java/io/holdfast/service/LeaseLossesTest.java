@@ -26,7 +26,8 @@ class LeaseLossesTest {
           new PeerId(1),
           PeerServiceSettings.DEFAULT.withAuthority(new Trail(), 100),
           new LockStateMachine(),
-          new Random(1));
+          new Random(1),
+          Batch.Sizes.DEFAULT);
   private final LeaseLosses losses = new LeaseLosses(context, false);
   private long index;
 
@@ -86,7 +87,7 @@ class LeaseLossesTest {
     assertThat(reported).hasSize(2_000);
     assertThat(omitted).isEmpty();
 
-    context.setNow(context.nowNanos() + LeaseLosses.INTERVAL_NANOS);
+    context.clock().setNow(context.nowNanos() + LeaseLosses.INTERVAL_NANOS);
     losses.endIntervalIfDue();
     lose("", "host-1", 1, FreeCause.EXPIRED);
 

@@ -32,7 +32,11 @@ class WatchesTest {
 
   private final PeerContext context =
       new PeerContext(
-          new PeerId(1), PeerServiceSettings.DEFAULT, new LockStateMachine(), new Random(1));
+          new PeerId(1),
+          PeerServiceSettings.DEFAULT,
+          new LockStateMachine(),
+          new Random(1),
+          Batch.Sizes.DEFAULT);
   private final Watches watches = new Watches(context, this::push);
 
   private void push(ClientChannel channel, Event event) {
@@ -71,7 +75,7 @@ class WatchesTest {
 
   /** Ends the turn in which the watches have rested. */
   private void endNextTurn() {
-    context.setNow(context.nowNanos() + Watches.REST_NANOS);
+    context.clock().setNow(context.nowNanos() + Watches.REST_NANOS);
     watches.endTurn();
   }
 
