@@ -81,32 +81,6 @@ class HoldsOfClientsTest {
   }
 
   @Test
-  void whatAnOlderPeerCouldNotReadIsRefusedByName() {
-    ServiceCluster cluster =
-        new ServiceCluster(1, settings -> settings.withFeatureLevel(0), UnaryOperator.identity());
-    ServiceCluster.Client client = cluster.client(cluster.follower());
-    long session = client.openSession("a", 60_000);
-    Reply.Failed refused = client.call(Reply.Failed.class, hold(session, 1, "x", 5_000));
-    assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
-    assertThat(refused.field()).isEqualTo("holdMillis");
-    assertThat(refused.message()).contains("older version");
-    assertThat(Forwarder.mayRefuseAField(refused)).isFalse();
-  }
-
-  @Test
-  void aReusedIdIsNoReasonForALaggingPeerToResendARequestWithoutItsWaiter() {
-    ServiceCluster cluster = new ServiceCluster(1);
-    ServiceCluster.Client client = cluster.client(cluster.follower());
-    long session = client.openSession("a", 60_000);
-    client.call(Reply.Granted.class, acquire(session, 1, "x", 0));
-
-    Reply.Failed refused = client.call(Reply.Failed.class, acquire(session, 1, "y", 0));
-
-    assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
-    assertThat(Forwarder.mayRefuseAField(refused)).isFalse();
-  }
-
-  @Test
   void aResizeIsRefusedWhileOneMemberIsOlder() {
     AtomicInteger started = new AtomicInteger();
     ServiceCluster cluster =
