@@ -1,7 +1,7 @@
 package io.holdfast.server;
 
-import io.holdfast.service.LimitRefusals;
-import io.holdfast.service.LimitUse;
+import io.holdfast.service.metrics.LimitRefusals;
+import io.holdfast.service.metrics.LimitUse;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

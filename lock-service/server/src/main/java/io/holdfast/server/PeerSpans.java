@@ -1,8 +1,8 @@
 package io.holdfast.server;
 
 import io.holdfast.api.Names;
-import io.holdfast.service.TracedRequest;
-import io.holdfast.service.Traces;
+import io.holdfast.service.settings.TracedRequest;
+import io.holdfast.service.settings.Traces;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.Span;

@@ -3,7 +3,7 @@ package io.holdfast.server;
 import io.holdfast.api.Limits;
 import io.holdfast.server.gateway.GatewayMetrics;
 import io.holdfast.server.peer.Peer;
-import io.holdfast.service.PeerGauge;
+import io.holdfast.service.metrics.PeerGauge;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

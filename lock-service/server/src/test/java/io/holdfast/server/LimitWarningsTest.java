@@ -2,8 +2,8 @@ package io.holdfast.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.service.LimitRefusals;
-import io.holdfast.service.LimitUse;
+import io.holdfast.service.metrics.LimitRefusals;
+import io.holdfast.service.metrics.LimitUse;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.locks.command.Limit;
 import io.holdfast.raft.core.ReplicationLimits;
 import io.holdfast.raft.driver.NodeLimits;
-import io.holdfast.service.PeerServiceSettings;
+import io.holdfast.service.settings.PeerServiceSettings;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.util.stream.Stream;

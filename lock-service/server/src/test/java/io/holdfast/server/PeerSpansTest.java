@@ -7,7 +7,7 @@ import io.holdfast.api.Op;
 import io.holdfast.cli.cluster.Ports;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigSources;
-import io.holdfast.service.TracedRequest;
+import io.holdfast.service.settings.TracedRequest;
 import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.data.StatusData;

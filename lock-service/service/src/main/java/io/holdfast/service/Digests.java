@@ -1,6 +1,7 @@
 package io.holdfast.service;
 
 import io.holdfast.locks.StateHasher;
+import io.holdfast.service.context.PeerContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

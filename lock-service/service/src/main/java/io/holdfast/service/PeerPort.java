@@ -2,6 +2,11 @@ package io.holdfast.service;
 
 import io.holdfast.api.RequestMessage;
 import io.holdfast.locks.command.LimitsInForce;
+import io.holdfast.service.admission.PeerState;
+import io.holdfast.service.backup.BackupSink;
+import io.holdfast.service.call.ClientChannel;
+import io.holdfast.service.events.PastEvents;
+import io.holdfast.service.metrics.Minute;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -7,6 +7,7 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.raft.PeerId;
+import io.holdfast.service.settings.PeerServiceSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

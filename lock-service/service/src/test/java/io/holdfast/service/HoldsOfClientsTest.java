@@ -19,8 +19,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** One acquire is one hold, as clients see it. */
-class HoldsOfClientsTest {
-  static Request hold(long session, long sequence, String lock, long holdMillis) {
+public class HoldsOfClientsTest {
+  public static Request hold(long session, long sequence, String lock, long holdMillis) {
     return new Request.Acquire(
         session,
         0,
@@ -35,12 +35,12 @@ class HoldsOfClientsTest {
         null);
   }
 
-  static Request keep(long session, long sequence, String lock, long token, long millis) {
+  public static Request keep(long session, long sequence, String lock, long token, long millis) {
     return new Request.Release(session, RequestId.of(sequence), 0, lock, "main", token, millis);
   }
 
   /** Waits until every peer knows that all understand the newest level, and it is in force. */
-  static void activate(ServiceCluster cluster) {
+  public static void activate(ServiceCluster cluster) {
     cluster.leader();
     assertThat(
             cluster.world.runUntil(

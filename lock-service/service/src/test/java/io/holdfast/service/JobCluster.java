@@ -13,6 +13,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.RunOutcome;
+import io.holdfast.service.settings.PeriodSettings;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;

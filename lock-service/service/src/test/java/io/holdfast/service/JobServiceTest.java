@@ -24,6 +24,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.Skip;
+import io.holdfast.service.call.Commands;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -12,6 +12,8 @@ import io.holdfast.api.PeriodRequest;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
+import io.holdfast.service.metrics.PeerGauge;
+import io.holdfast.service.settings.PeriodSettings;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;

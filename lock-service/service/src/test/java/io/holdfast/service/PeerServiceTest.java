@@ -14,6 +14,8 @@ import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.raft.PeerId;
+import io.holdfast.service.metrics.PeerCounter;
+import io.holdfast.service.settings.PeerServiceSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

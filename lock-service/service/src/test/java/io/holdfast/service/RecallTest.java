@@ -13,6 +13,7 @@ import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
+import io.holdfast.service.metrics.PeerCounter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,14 +22,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Recalls, and the tries that wait for them, on three peers. */
-class RecallTest {
+public class RecallTest {
   private final ServiceCluster cluster = new ServiceCluster(7);
   private final ServiceCluster.Client holder = cluster.client(cluster.followers().get(0));
   private final ServiceCluster.Client rival = cluster.client(cluster.followers().get(1));
   private final long session = holder.openSession("holder", 60_000);
   private final long rivalSession = rival.openSession("rival", 60_000);
 
-  static Request cached(long session, long sequence, String lock) {
+  public static Request cached(long session, long sequence, String lock) {
     return new Request.Acquire(
         session,
         0,

@@ -12,6 +12,7 @@ import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.driver.RaftNodeSettings;
 import io.holdfast.raft.driver.SnapshotPolicy;
 import io.holdfast.raft.spi.LogStorage;
+import io.holdfast.service.backup.BackupsTest;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;

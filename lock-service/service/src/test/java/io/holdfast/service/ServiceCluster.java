@@ -12,6 +12,8 @@ import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.driver.RaftNodeSettings;
+import io.holdfast.service.call.ClientChannel;
+import io.holdfast.service.settings.PeerServiceSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,15 +23,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** Peers, usually three, under virtual time, and clients that talk to them. */
-final class ServiceCluster {
-  final ServiceWorld world;
+public final class ServiceCluster {
+  public final ServiceWorld world;
   private final Map<PeerId, ServicePeer> peers = new LinkedHashMap<>();
 
-  ServiceCluster(long seed) {
+  public ServiceCluster(long seed) {
     this(seed, UnaryOperator.identity(), UnaryOperator.identity());
   }
 
-  ServiceCluster(
+  public ServiceCluster(
       long seed,
       UnaryOperator<RaftNodeSettings> nodeSettings,
       UnaryOperator<PeerServiceSettings> serviceSettings) {
@@ -62,7 +64,7 @@ final class ServiceCluster {
   }
 
   /** Starts a peer that knows the members, but is not a member yet. */
-  ServicePeer startNewcomer(int id) {
+  public ServicePeer startNewcomer(int id) {
     PeerId self = new PeerId(id);
     Configuration known = leader().node().core().configuration();
     ServicePeer peer =
@@ -73,11 +75,11 @@ final class ServiceCluster {
     return peer;
   }
 
-  List<ServicePeer> peers() {
+  public List<ServicePeer> peers() {
     return List.copyOf(peers.values());
   }
 
-  List<PeerId> ids() {
+  public List<PeerId> ids() {
     return List.copyOf(peers.keySet());
   }
 
@@ -86,19 +88,19 @@ final class ServiceCluster {
   }
 
   /** The peer that leads in the highest term and may serve. */
-  Optional<ServicePeer> findLeader() {
+  public Optional<ServicePeer> findLeader() {
     return peers.values().stream()
         .filter(peer -> peer.isUp() && peer.node().status().ready())
         .max(java.util.Comparator.comparingLong(peer -> peer.node().status().term()));
   }
 
-  ServicePeer leader() {
+  public ServicePeer leader() {
     assertThat(world.runUntil(() -> findLeader().isPresent(), 10_000)).as("a leader").isTrue();
     return findLeader().orElseThrow();
   }
 
   /** A leader that every other peer that is up follows. */
-  ServicePeer settledLeader() {
+  public ServicePeer settledLeader() {
     boolean settled =
         world.runUntil(
             () -> {
@@ -131,7 +133,7 @@ final class ServiceCluster {
         .toList();
   }
 
-  ServicePeer follower() {
+  public ServicePeer follower() {
     ServicePeer leader = settledLeader();
     return peers.values().stream()
         .filter(peer -> peer.isUp() && peer != leader)
@@ -139,17 +141,17 @@ final class ServiceCluster {
         .orElseThrow();
   }
 
-  List<ServicePeer> followers() {
+  public List<ServicePeer> followers() {
     ServicePeer leader = settledLeader();
     return peers.values().stream().filter(peer -> peer.isUp() && peer != leader).toList();
   }
 
-  Client client(ServicePeer peer) {
+  public Client client(ServicePeer peer) {
     return new Client(peer);
   }
 
   /** One connection. */
-  final class Client implements ClientChannel {
+  public final class Client implements ClientChannel {
     private final ServicePeer peer;
     private final Map<Long, Reply> replies = new LinkedHashMap<>();
     private final List<Event> events = new ArrayList<>();
@@ -157,8 +159,8 @@ final class ServiceCluster {
     private boolean ready = true;
     private int unflushed;
     private int doubledReplies;
-    String address = "";
-    boolean canResume = true;
+    public String address = "";
+    public boolean canResume = true;
 
     private Client(ServicePeer peer) {
       this.peer = peer;
@@ -204,22 +206,22 @@ final class ServiceCluster {
       peer.service().resumed(this);
     }
 
-    ServicePeer peer() {
+    public ServicePeer peer() {
       return peer;
     }
 
-    long send(Request request) {
+    public long send(Request request) {
       return sendAs("", request);
     }
 
-    long sendAs(String principal, Request request) {
+    public long sendAs(String principal, Request request) {
       long id = ++lastId;
       assertThat(peer.service().submit(this, principal, List.of(new RequestMessage(id, request))))
           .isTrue();
       return id;
     }
 
-    void close() {
+    public void close() {
       peer.service().closed(this);
     }
 
@@ -231,7 +233,7 @@ final class ServiceCluster {
       return (int) lastId - replies.size();
     }
 
-    int answered() {
+    public int answered() {
       return (int) replies.keySet().stream().filter(id -> id > 1_000).count();
     }
 
@@ -240,25 +242,25 @@ final class ServiceCluster {
       assertThat(unflushed).as("given and not flushed").isZero();
     }
 
-    Reply await(long id) {
+    public Reply await(long id) {
       assertThat(world.runUntil(() -> replies.containsKey(id), 30_000))
           .as("an answer to request %s", id)
           .isTrue();
       return Optional.ofNullable(replies.get(id)).orElseThrow();
     }
 
-    Reply call(Request request) {
+    public Reply call(Request request) {
       return await(send(request));
     }
 
-    <R extends Reply> R call(Class<R> type, Request request) {
+    public <R extends Reply> R call(Class<R> type, Request request) {
       Reply reply = call(request);
       assertThat(reply).isInstanceOf(type);
       return type.cast(reply);
     }
 
     /** Asks again, under the same id, as long as an answer allows it. */
-    Reply persist(Request request) {
+    public Reply persist(Request request) {
       Reply reply = call(request);
       for (int i = 0; i < 50 && reply instanceof Reply.Failed failed; i++) {
         if (!failed.error().retryable()) {
@@ -273,29 +275,29 @@ final class ServiceCluster {
       return List.copyOf(events);
     }
 
-    <E extends Event> List<E> events(Class<E> type) {
+    public <E extends Event> List<E> events(Class<E> type) {
       return events.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    <E extends Event> E awaitEvent(Class<E> type) {
+    public <E extends Event> E awaitEvent(Class<E> type) {
       assertThat(world.runUntil(() -> !events(type).isEmpty(), 60_000))
           .as("an event %s", type)
           .isTrue();
       return events(type).get(0);
     }
 
-    long openSession(String nonce, long ttlMillis) {
+    public long openSession(String nonce, long ttlMillis) {
       return call(Reply.SessionOpened.class, new Request.OpenSession(nonce, ttlMillis, "test"))
           .session();
     }
   }
 
-  static Request acquire(long session, long sequence, String lock, long waitMillis) {
+  public static Request acquire(long session, long sequence, String lock, long waitMillis) {
     return new Request.Acquire(
         session, 0, RequestId.of(sequence), lock, "main", AcquireMode.exclusive(), waitMillis);
   }
 
-  static Request release(long session, long sequence, String lock, long token) {
+  public static Request release(long session, long sequence, String lock, long token) {
     return new Request.Release(session, RequestId.of(sequence), lock, "main", token);
   }
 }

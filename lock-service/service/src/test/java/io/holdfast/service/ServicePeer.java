@@ -11,10 +11,11 @@ import io.holdfast.raft.sim.ModelDisk;
 import io.holdfast.raft.sim.PeerClock;
 import io.holdfast.raft.sim.SimPeer;
 import io.holdfast.raft.sim.SimStorage;
+import io.holdfast.service.settings.PeerServiceSettings;
 import org.jspecify.annotations.Nullable;
 
 /** One peer that can be crashed, restarted and paused. */
-final class ServicePeer extends SimPeer {
+public final class ServicePeer extends SimPeer {
   private final ServiceWorld world;
   private final PeerServiceSettings serviceSettings;
   private @Nullable RaftNode<CommandResult> node;
@@ -87,7 +88,7 @@ final class ServicePeer extends SimPeer {
     return 1_000;
   }
 
-  void pauseMillis(long millis) {
+  public void pauseMillis(long millis) {
     pauseUntil(world.now() + millis * 1_000_000);
   }
 
@@ -96,11 +97,11 @@ final class ServicePeer extends SimPeer {
     return running(node);
   }
 
-  PeerService service() {
+  public PeerService service() {
     return running(service);
   }
 
-  LockStateMachine machine() {
+  public LockStateMachine machine() {
     return running(machine);
   }
 

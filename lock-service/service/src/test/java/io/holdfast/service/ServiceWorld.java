@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 
 /** The simulated world in the words of these tests. A broken rule of Raft fails the test. */
-final class ServiceWorld {
+public final class ServiceWorld {
   private static final int PEERS_MAX = 9;
   private static final long MILLI = 1_000_000;
 
@@ -41,7 +41,7 @@ final class ServiceWorld {
     return world;
   }
 
-  PeerNetwork network() {
+  public PeerNetwork network() {
     return network;
   }
 
@@ -49,7 +49,7 @@ final class ServiceWorld {
     return invariants;
   }
 
-  long now() {
+  public long now() {
     return world.now();
   }
 
@@ -61,15 +61,15 @@ final class ServiceWorld {
     world.at(nanos, action);
   }
 
-  void unreliable(double loss, double doubled, double late) {
+  public void unreliable(double loss, double doubled, double late) {
     network.setConditions(conditions(loss, doubled, late));
   }
 
-  void cut(PeerId from, PeerId to) {
+  public void cut(PeerId from, PeerId to) {
     network.cut(from, to);
   }
 
-  void isolate(PeerId peer, Collection<PeerId> others) {
+  public void isolate(PeerId peer, Collection<PeerId> others) {
     for (PeerId other : others) {
       if (!other.equals(peer)) {
         cut(peer, other);
@@ -78,7 +78,7 @@ final class ServiceWorld {
     }
   }
 
-  void heal() {
+  public void heal() {
     network.healAll();
   }
 
@@ -94,7 +94,7 @@ final class ServiceWorld {
     return stepped;
   }
 
-  void runMillis(long millis) {
+  public void runMillis(long millis) {
     long until = now() + millis * MILLI;
     boolean more = true;
     while (more) {
@@ -103,7 +103,7 @@ final class ServiceWorld {
   }
 
   /** Runs until the condition holds; false when it does not within this virtual time. */
-  boolean runUntil(BooleanSupplier condition, long millisMax) {
+  public boolean runUntil(BooleanSupplier condition, long millisMax) {
     long until = now() + millisMax * MILLI;
     while (!condition.getAsBoolean()) {
       if (!step(until)) {

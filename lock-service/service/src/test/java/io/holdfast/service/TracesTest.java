@@ -3,6 +3,7 @@ package io.holdfast.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Request;
+import io.holdfast.service.settings.TracedRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -10,6 +10,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
 import io.holdfast.raft.sim.PeerNetwork;
+import io.holdfast.service.call.ClientChannel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

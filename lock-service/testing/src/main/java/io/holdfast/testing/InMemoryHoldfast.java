@@ -4,7 +4,7 @@ import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.raft.sim.SimWorld;
-import io.holdfast.service.PeerServiceSettings;
+import io.holdfast.service.settings.PeerServiceSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -7,8 +7,8 @@ import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
 import io.holdfast.api.ServerMessage;
 import io.holdfast.client.spi.Connector;
-import io.holdfast.service.ClientChannel;
 import io.holdfast.service.PeerService;
+import io.holdfast.service.call.ClientChannel;
 import java.util.ArrayList;
 import java.util.List;
 

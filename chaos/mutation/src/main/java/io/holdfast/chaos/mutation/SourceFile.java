@@ -47,7 +47,7 @@ record SourceFile(String path) {
           "server.storage.Stores",
           "server.storage.UncachedDisk",
           "server.storage.testing",
-          "service.PeerMetrics");
+          "service.metrics.PeerMetrics");
 
   /**
    * The files of Raft, the locks, the service, storage and the client's core that are simulated.

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.chaos.sim.ProgramRun.Outcome;
 import io.holdfast.chaos.sim.SmallProgram.Acquire;
 import io.holdfast.chaos.sim.SmallProgram.Client;
-import io.holdfast.service.PeerServiceSettings;
+import io.holdfast.service.settings.PeerServiceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.holdfast.server.HoldfastServer;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.peer.Cleanup;
-import io.holdfast.service.PeerState;
+import io.holdfast.service.admission.PeerState;
 import io.netty.util.ResourceLeakDetector;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.holdfast.server.gateway;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
-import io.holdfast.service.RequestWeight;
+import io.holdfast.service.call.RequestWeight;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -13,7 +13,7 @@ import io.holdfast.locks.command.ShortText;
 import io.holdfast.server.log.JsonValue;
 import io.holdfast.server.log.Logging;
 import io.holdfast.server.log.RepeatedEvent;
-import io.holdfast.service.LeaseLoss;
+import io.holdfast.service.settings.LeaseLoss;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.stream.Collectors;

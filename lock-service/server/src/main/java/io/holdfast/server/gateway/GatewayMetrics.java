@@ -1,7 +1,7 @@
 package io.holdfast.server.gateway;
 
 import io.holdfast.server.security.CertificateExpiry;
-import io.holdfast.service.LimitUse;
+import io.holdfast.service.metrics.LimitUse;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;

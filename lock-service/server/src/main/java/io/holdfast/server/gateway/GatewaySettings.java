@@ -5,7 +5,7 @@ import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.config.PeerList;
 import io.holdfast.server.config.TlsProvider;
-import io.holdfast.service.Share;
+import io.holdfast.service.settings.Share;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package io.holdfast.server.gateway;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.locks.LargestCount;
-import io.holdfast.service.LimitUse;
+import io.holdfast.service.metrics.LimitUse;
 import io.vertx.core.net.SocketAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.holdfast.server.gateway;
 
 import io.holdfast.api.Reply;
-import io.holdfast.service.BackupSink;
 import io.holdfast.service.backup.BackupHeader;
+import io.holdfast.service.backup.BackupSink;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;

@@ -1,6 +1,6 @@
 package io.holdfast.server.metrics;
 
-import io.holdfast.service.JobTrouble;
+import io.holdfast.service.metrics.JobTrouble;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;

@@ -4,7 +4,7 @@ import io.holdfast.raft.PeerId;
 import io.holdfast.raft.driver.RaftNodeSettings;
 import io.holdfast.server.storage.StorageSettings;
 import io.holdfast.server.transport.TransportSettings;
-import io.holdfast.service.PeerServiceSettings;
+import io.holdfast.service.settings.PeerServiceSettings;
 
 /**
  * The settings of everything in a peer process except the gateway. The parts must name the same

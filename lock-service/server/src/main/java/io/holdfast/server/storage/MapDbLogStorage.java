@@ -6,7 +6,7 @@ import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.SnapshotId;
 import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.raft.spi.StorageException;
-import io.holdfast.service.TimeHistogram;
+import io.holdfast.service.metrics.TimeHistogram;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.Sender;
 import io.holdfast.raft.spi.Transport;
 import io.holdfast.service.PeerService;
-import io.holdfast.service.PeerServiceSettings;
+import io.holdfast.service.settings.PeerServiceSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
-import io.holdfast.service.PeerState;
+import io.holdfast.service.admission.PeerState;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Op;
 import io.holdfast.fixtures.Waits;
-import io.holdfast.service.PeerState;
+import io.holdfast.service.admission.PeerState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -9,7 +9,7 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.server.DocumentedPage;
-import io.holdfast.service.PeerState;
+import io.holdfast.service.admission.PeerState;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Arrays;

@@ -11,7 +11,7 @@ import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
-import io.holdfast.service.ClientChannel;
+import io.holdfast.service.call.ClientChannel;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.net.URI;

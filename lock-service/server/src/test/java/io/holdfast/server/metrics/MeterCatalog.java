@@ -1,9 +1,9 @@
 package io.holdfast.server.metrics;
 
 import io.holdfast.server.gateway.GatewayCounter;
-import io.holdfast.service.PeerCounter;
-import io.holdfast.service.PeerGauge;
-import io.holdfast.service.PeerTimer;
+import io.holdfast.service.metrics.PeerCounter;
+import io.holdfast.service.metrics.PeerGauge;
+import io.holdfast.service.metrics.PeerTimer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

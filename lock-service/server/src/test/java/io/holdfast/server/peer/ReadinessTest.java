@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.server.log.LoggedLines;
-import io.holdfast.service.PeerState;
+import io.holdfast.service.admission.PeerState;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;

@@ -11,7 +11,7 @@ import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.raft.spi.LogStorage.Batch;
 import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.storage.testing.SimulatedDisk;
-import io.holdfast.service.TimeHistogram;
+import io.holdfast.service.metrics.TimeHistogram;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.holdfast.locks.command.Limit;
 import io.holdfast.locks.view.MachineCounts;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.sim.SimWorld;
-import io.holdfast.service.Batch;
+import io.holdfast.service.settings.Batch;
 
 /**
  * Counts when a run reaches its {@link Sizes}, as far as the log and the messages show it. No

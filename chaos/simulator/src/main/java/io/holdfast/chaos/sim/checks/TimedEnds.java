@@ -10,7 +10,7 @@ import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.sim.SimWorld;
-import io.holdfast.service.Batch;
+import io.holdfast.service.settings.Batch;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.holdfast.raft.core.Timing;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.sim.PeerNetwork;
 import io.holdfast.raft.sim.SimWorld;
-import io.holdfast.service.PeerServiceSettings;
+import io.holdfast.service.settings.PeerServiceSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -10,7 +10,7 @@ import io.holdfast.chaos.sim.plan.Tenancy;
 import io.holdfast.client.spi.Connector;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
-import io.holdfast.service.ClientChannel;
+import io.holdfast.service.call.ClientChannel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -4,7 +4,7 @@ import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
-import io.holdfast.service.ClientChannel;
+import io.holdfast.service.call.ClientChannel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -14,7 +14,7 @@ import io.holdfast.raft.sim.RaftInvariants;
 import io.holdfast.raft.sim.SimPeer;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.service.PeerService;
-import io.holdfast.service.PeerServiceSettings;
+import io.holdfast.service.settings.PeerServiceSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;

@@ -13,7 +13,7 @@ import io.holdfast.client.ClientListener;
 import io.holdfast.client.Lease;
 import io.holdfast.raft.driver.SnapshotPolicy;
 import io.holdfast.raft.sim.PeerClock;
-import io.holdfast.service.ClientChannel;
+import io.holdfast.service.call.ClientChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

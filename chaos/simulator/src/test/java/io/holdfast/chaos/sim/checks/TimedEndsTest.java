@@ -11,7 +11,7 @@ import io.holdfast.chaos.sim.cluster.DirectClient;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.chaos.sim.plan.Sizes;
 import io.holdfast.raft.driver.SnapshotPolicy;
-import io.holdfast.service.Batch;
+import io.holdfast.service.settings.Batch;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,0 +1,57 @@
+package io.holdfast.service.events;
+
+import io.holdfast.api.Event.Cause;
+import io.holdfast.locks.command.HoldRef;
+import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.TimedHold;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says why a hold has ended, where the type of its event does not.
+ *
+ * <p>At the maximum hold time, a client library releases the lock under its running work, a TTL
+ * before the service would end the hold. The log has an ordinary release for that. So <b>a release
+ * after the maximum hold time, by the times in the log, has that cause</b>. A peer that has the
+ * grant only from a snapshot does not know its time, and reports an ordinary release.
+ */
+final class HoldEnds {
+  /** The logged time at which each hold reaches its maximum hold time. */
+  private final Map<HoldRef, Long> dueMillis = new LinkedHashMap<>();
+
+  /**
+   * Takes every event. Returns a cause only for the end of a hold.
+   *
+   * @param timeMillis the leader's wall clock in the event's entry, or 0
+   */
+  @Nullable Cause causeOf(LockEvent event, long timeMillis) {
+    if (event instanceof LockEvent.HoldTimed timed) {
+      TimedHold hold = timed.hold();
+      if (hold.kept() || timeMillis == 0) {
+        dueMillis.remove(hold.hold());
+      } else {
+        dueMillis.put(hold.hold(), timeMillis + hold.millis());
+      }
+    }
+    if (!(event instanceof LockEvent.Freed freed)) {
+      return null;
+    }
+    Long due =
+        dueMillis.isEmpty()
+            ? null
+            : dueMillis.remove(new HoldRef(freed.lock(), freed.holder().token()));
+    return switch (freed.cause()) {
+      case EXPIRED -> Cause.SESSION_EXPIRED;
+      case CLOSED -> Cause.SESSION_CLOSED;
+      case HOLD_EXPIRED -> Cause.MAX_HOLD;
+      case RELEASED -> due != null && timeMillis >= due ? Cause.MAX_HOLD : null;
+      case FORCED -> null;
+    };
+  }
+
+  /** Events were skipped, which may have ended any hold. */
+  void forgetAll() {
+    dueMillis.clear();
+  }
+}
