@@ -42,14 +42,13 @@ public final class MemoryCheck {
           "Requests",
           "SendWindow");
 
-  private static final Set<String> PACKAGES =
+  private static final Set<String> RAFT_PACKAGES =
       Set.of(
           "io.holdfast.raft.core",
           "io.holdfast.raft.driver",
           "io.holdfast.raft.log",
           "io.holdfast.raft.membership",
-          "io.holdfast.raft.tracker",
-          "io.holdfast.service");
+          "io.holdfast.raft.tracker");
 
   private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
   private final Deque<Object> pending = new ArrayDeque<>();
@@ -87,11 +86,16 @@ public final class MemoryCheck {
       visit(map.keySet());
       visit(map.values());
     } else if (value != null
-        && PACKAGES.contains(value.getClass().getPackageName())
+        && isChecked(value.getClass())
         && !value.getClass().isSynthetic()
         && seen.add(value)) {
       pending.add(value);
     }
+  }
+
+  private static boolean isChecked(Class<?> type) {
+    return RAFT_PACKAGES.contains(type.getPackageName())
+        || type.getName().startsWith("io.holdfast.service.");
   }
 
   private void count(Object owner) {

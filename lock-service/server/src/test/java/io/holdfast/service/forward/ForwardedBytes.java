@@ -1,4 +1,4 @@
-package io.holdfast.service;
+package io.holdfast.service.forward;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
