@@ -6,8 +6,6 @@ import io.holdfast.cli.http.Problem;
 import io.holdfast.cli.http.Response;
 import io.holdfast.cli.text.Durations;
 import java.io.PrintWriter;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -100,7 +98,7 @@ final class AcquireCommand implements Callable<Integer> {
     PendingAcquire pending = new PendingAcquire(connection, admin, err);
     try {
       if (session == 0) {
-        session = pending.openSession(ttl, "holdfast acquire on " + hostName());
+        session = pending.openSession(ttl, "holdfast acquire on " + LockUsers.hostName());
       } else if (!wait.isZero()) {
         ttl = Duration.ofMillis(admin.keepAlive(session).reply().ttlMillis());
       }
@@ -207,14 +205,6 @@ final class AcquireCommand implements Callable<Integer> {
     out.printf("busy %s%n", lock);
     if (answer.reply() instanceof Reply.Busy busy) {
       busy.holders().forEach(holder -> out.println("  " + LockUsers.describe(holder)));
-    }
-  }
-
-  static String hostName() {
-    try {
-      return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException e) {
-      return "unknown host";
     }
   }
 }

@@ -131,7 +131,7 @@ final class JobRunner {
   <T> T inSession(String commandName, JobAttempt.Rules rules, JobOutput output, Turn<T> turn)
       throws InterruptedException {
     String process =
-        commandName + ", pid " + ProcessHandle.current().pid() + " on " + AcquireCommand.hostName();
+        commandName + ", pid " + ProcessHandle.current().pid() + " on " + LockUsers.hostName();
     Set<Long> unclosed = ConcurrentHashMap.newKeySet();
     ClientListener listener =
         new ClientListener() {

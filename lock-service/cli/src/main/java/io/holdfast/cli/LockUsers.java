@@ -4,6 +4,8 @@ import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Waiter;
 import io.holdfast.cli.text.Durations;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 
 /** Shows who holds a lock, who waits for it, and for how long. */
@@ -77,5 +79,13 @@ final class LockUsers {
   /** How the client behind a hold or a wait describes itself. */
   static String clientOf(String description) {
     return description.isEmpty() ? NOTHING : description;
+  }
+
+  static String hostName() {
+    try {
+      return InetAddress.getLocalHost().getHostName();
+    } catch (UnknownHostException e) {
+      return "unknown host";
+    }
   }
 }

@@ -137,11 +137,11 @@ public final class AuditLog {
 
   private static String hold(LockEvent.Freed freed) {
     return "{\"lock\":"
-        + StatusPages.quoted(freed.lock().value())
+        + JsonText.quoted(freed.lock().value())
         + ",\"token\":"
         + freed.holder().token().value()
         + ",\"owner\":"
-        + StatusPages.quoted(freed.holder().owner())
+        + JsonText.quoted(freed.holder().owner())
         + "}";
   }
 

@@ -5,7 +5,6 @@ import io.netty.util.NetUtil;
 import io.vertx.core.http.HttpConnection;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,12 +19,15 @@ final class ConnectionState {
   /** A client that watches its connection pings once in some seconds. */
   static final int PINGS_PER_SECOND_MAX = 100;
 
+  /** What the Upgrade header has to say for length-prefixed frames. */
+  static final String STREAM_PROTOCOL = "holdfast/1";
+
   private final HttpConnection connection;
   private final OpenConnections connections;
   private final OpenConnections.@Nullable Connection accepted;
   private final String address;
   private final Runnable whenGone;
-  private final Set<HttpCall> calls = new LinkedHashSet<>();
+  private final Set<LoopClient> calls = new LinkedHashSet<>();
   private long quietSinceNanos;
   private boolean hadCall;
   private boolean closing;
@@ -141,7 +143,7 @@ final class ConnectionState {
     return true;
   }
 
-  void callBegan(HttpCall call) {
+  void callBegan(LoopClient call) {
     hadCall = true;
     calls.add(call);
     if (accepted != null) {
@@ -150,7 +152,7 @@ final class ConnectionState {
     }
   }
 
-  void callEnded(HttpCall call) {
+  void callEnded(LoopClient call) {
     calls.remove(call);
     quietSinceNanos = System.nanoTime();
     if (calls.isEmpty() && accepted != null) {
@@ -159,19 +161,8 @@ final class ConnectionState {
   }
 
   /** A copy, because the action may end a call. */
-  List<HttpCall> calls() {
+  List<LoopClient> calls() {
     return List.copyOf(calls);
-  }
-
-  /** Copies of the calls that are neither long polls nor event streams. */
-  List<HttpCall> briefCalls() {
-    List<HttpCall> brief = new ArrayList<>(calls.size());
-    for (HttpCall call : calls) {
-      if (!call.isLasting()) {
-        brief.add(call);
-      }
-    }
-    return brief;
   }
 
   /**

@@ -10,6 +10,12 @@ import org.slf4j.LoggerFactory;
  * connections than it has descriptors could write no log and no snapshot.
  */
 final class DescriptorLimit {
+  /**
+   * Sockets beyond {@code limit.connections}: for health checks, and to tell further clients why
+   * they are refused.
+   */
+  static final int SPARE = 64;
+
   private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.gateway");
 
   /** Descriptors reserved for the log, snapshots, other peers and the JVM's files. */
@@ -45,12 +51,12 @@ final class DescriptorLimit {
 
   /** How many descriptors a peer needs for so many connections. */
   static long needed(int configured) {
-    long open = (long) configured + RESERVED + OpenConnections.SPARE;
+    long open = (long) configured + RESERVED + SPARE;
     return open + open / (CLOSED_PART - 1) + 1;
   }
 
   static int connections(int configured, long descriptors) {
-    long free = descriptors - descriptors / CLOSED_PART - RESERVED - OpenConnections.SPARE;
+    long free = descriptors - descriptors / CLOSED_PART - RESERVED - SPARE;
     return (int) Math.max(1, Math.min(configured, free));
   }
 }

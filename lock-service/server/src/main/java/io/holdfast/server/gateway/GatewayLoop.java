@@ -14,11 +14,11 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.ServerSSLOptions;
-import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** One event loop of the gateway with the connections it serves. */
 final class GatewayLoop extends VerticleBase {
@@ -125,7 +125,7 @@ final class GatewayLoop extends VerticleBase {
       }
     }
     for (ConnectionState connection : List.copyOf(connections.values())) {
-      for (HttpCall call : connection.briefCalls()) {
+      for (HttpCall call : callsOf(connection).filter(it -> !it.isLasting()).toList()) {
         long ageMillis = (now - call.beganNanos()) / 1_000_000;
         if (call.isReading()
             ? ageMillis > timeouts.headerMillis()
@@ -170,9 +170,11 @@ final class GatewayLoop extends VerticleBase {
   }
 
   private List<HttpCall> calls() {
-    List<HttpCall> calls = new ArrayList<>();
-    connections.values().forEach(connection -> calls.addAll(connection.calls()));
-    return calls;
+    return connections.values().stream().flatMap(GatewayLoop::callsOf).toList();
+  }
+
+  private static Stream<HttpCall> callsOf(ConnectionState connection) {
+    return connection.calls().stream().map(HttpCall.class::cast);
   }
 
   /**

@@ -55,7 +55,7 @@ final class JsonBody {
 
   /** The state of the cluster with its name and its number of locks. */
   static Buffer cluster(Reply.ClusterState state, String name, long locks) {
-    Buffer named = extended(state, "name", StatusPages.quoted(name));
+    Buffer named = extended(state, "name", JsonText.quoted(name));
     return extended(named.getBytes(), "locks", Long.toString(locks));
   }
 

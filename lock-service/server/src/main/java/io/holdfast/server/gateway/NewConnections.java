@@ -54,7 +54,7 @@ final class NewConnections {
 
   private static final long RECHECK_NANOS = 2_000_000;
   private static final Pattern STREAM_UPGRADE =
-      Pattern.compile("(?im)^upgrade: *" + StreamHandler.PROTOCOL);
+      Pattern.compile("(?im)^upgrade: *" + ConnectionState.STREAM_PROTOCOL);
   private static final String REFUSAL =
       "the cluster is overloaded: more clients are connecting than this peer can serve; retry later";
 

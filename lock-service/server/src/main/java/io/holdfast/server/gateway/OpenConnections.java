@@ -26,12 +26,6 @@ import org.jspecify.annotations.Nullable;
  * them when everything else is full.
  */
 final class OpenConnections {
-  /**
-   * Sockets beyond {@code limit.connections}: for health checks, and to tell further clients why
-   * they are refused.
-   */
-  static final int SPARE = 64;
-
   /** So many of those may serve scrapes, so that a full peer can report that it is full. */
   static final int SCRAPES_MAX = 8;
 
@@ -95,7 +89,7 @@ final class OpenConnections {
     }
     Connection longestIdle = null;
     synchronized (this) {
-      if (open.size() >= bounds.connections() + SPARE) {
+      if (open.size() >= bounds.connections() + DescriptorLimit.SPARE) {
         if (idle.isEmpty()) {
           return false;
         }
@@ -134,7 +128,7 @@ final class OpenConnections {
    * so the next one has to wait.
    */
   synchronized boolean isClosingMany() {
-    return open.size() >= bounds.connections() + 2 * SPARE;
+    return open.size() >= bounds.connections() + 2 * DescriptorLimit.SPARE;
   }
 
   /** The connection between these ends, or null if it was closed meanwhile. */

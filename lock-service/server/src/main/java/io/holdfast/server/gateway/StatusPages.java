@@ -1,6 +1,5 @@
 package io.holdfast.server.gateway;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.server.console.ConsoleFiles;
 import io.holdfast.server.security.Principal;
@@ -111,17 +110,11 @@ final class StatusPages {
     if (!good) {
       throw HttpProblem.of(503, ErrorCode.UNAVAILABLE, detail);
     }
-    String more = shortage.map(what -> ",\"shortage\":" + quoted(what)).orElse("");
+    String more = shortage.map(what -> ",\"shortage\":" + JsonText.quoted(what)).orElse("");
     call.end(
-        200, JSON, Buffer.buffer("{\"status\":\"up\",\"detail\":" + quoted(detail) + more + "}"));
-  }
-
-  /**
-   * A health check is often the first request. Vert.x's own JSON takes a second or two to load on a
-   * busy machine, and the loop would serve no client meanwhile.
-   */
-  static String quoted(String text) {
-    return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+        200,
+        JSON,
+        Buffer.buffer("{\"status\":\"up\",\"detail\":" + JsonText.quoted(detail) + more + "}"));
   }
 
   void digest(HttpCall call) {
@@ -152,11 +145,11 @@ final class StatusPages {
   private static Buffer body(StateDigest state) {
     return Buffer.buffer(
         "{\"peer\":"
-            + quoted(state.peer())
+            + JsonText.quoted(state.peer())
             + ",\"appliedIndex\":"
             + state.appliedIndex()
             + ",\"digest\":"
-            + quoted(state.digest())
+            + JsonText.quoted(state.digest())
             + "}");
   }
 

@@ -19,9 +19,6 @@ import javax.net.ssl.SSLSession;
 
 /** Turns upgraded connections into streams, and keeps the streams of one event loop. */
 final class StreamHandler {
-  /** What the Upgrade header has to say for length-prefixed frames. */
-  static final String PROTOCOL = "holdfast/1";
-
   private static final String WEB_SOCKET = "websocket";
   private static final short UNSUPPORTED_DATA = 1003;
 
@@ -48,10 +45,11 @@ final class StreamHandler {
     if (upgradable && wanted.equalsIgnoreCase(WEB_SOCKET)) {
       BrowserOrigin.refuseForeign(call);
       openWebSocket(call);
-    } else if (upgradable && wanted.equalsIgnoreCase(PROTOCOL)) {
+    } else if (upgradable && wanted.equalsIgnoreCase(ConnectionState.STREAM_PROTOCOL)) {
       openFrames(call);
     } else {
-      call.response().putHeader(HttpHeaders.UPGRADE, PROTOCOL + ", " + WEB_SOCKET);
+      call.response()
+          .putHeader(HttpHeaders.UPGRADE, ConnectionState.STREAM_PROTOCOL + ", " + WEB_SOCKET);
       throw new HttpProblem(
           426,
           Reply.Failed.of(
@@ -59,7 +57,7 @@ final class StreamHandler {
               "Upgrade",
               wanted,
               "a stream starts with an upgrade of an HTTP/1.1 connection to "
-                  + PROTOCOL
+                  + ConnectionState.STREAM_PROTOCOL
                   + " or "
                   + WEB_SOCKET));
     }
@@ -67,7 +65,7 @@ final class StreamHandler {
 
   private void openFrames(HttpCall call) {
     call.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.UPGRADE);
-    call.response().putHeader(HttpHeaders.UPGRADE, PROTOCOL);
+    call.response().putHeader(HttpHeaders.UPGRADE, ConnectionState.STREAM_PROTOCOL);
     StreamConnection.Origin origin = origin(call);
     call.request()
         .toNetSocket()

@@ -32,7 +32,7 @@ class CrowdedPortTest {
       }
       assertThat(harness.get("/v1/cluster").statusCode()).isEqualTo(200);
       assertThat(harness.gateway.metrics().connections())
-          .isLessThanOrEqualTo(10 + OpenConnections.SPARE);
+          .isLessThanOrEqualTo(10 + DescriptorLimit.SPARE);
       stream.send(StreamTest.acquire(2));
       assertThat(stream.next().path("ok").asBoolean()).isTrue();
     } finally {

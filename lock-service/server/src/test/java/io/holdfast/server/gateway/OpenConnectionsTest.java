@@ -58,7 +58,7 @@ class OpenConnectionsTest {
     ClientSocket first = accept();
     ClientSocket second = accept();
     connections.admitted(first);
-    for (int i = 0; i < OpenConnections.SPARE; i++) {
+    for (int i = 0; i < DescriptorLimit.SPARE; i++) {
       accept();
     }
     assertThat(evicted).containsExactly(second);
