@@ -1,6 +1,7 @@
 package io.holdfast.cli;
 
 import io.holdfast.cli.cluster.ClusterPlan;
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.server.HoldfastServer;

@@ -1,6 +1,33 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.admin.EndSessionsCommand;
+import io.holdfast.cli.admin.ForceReleaseCommand;
+import io.holdfast.cli.admin.ForgetCommand;
+import io.holdfast.cli.admin.HistoryCommand;
+import io.holdfast.cli.admin.JobsCommand;
+import io.holdfast.cli.admin.ListCommands;
+import io.holdfast.cli.admin.MemberCommand;
+import io.holdfast.cli.admin.RepairJobCommand;
+import io.holdfast.cli.admin.ResetJobCommand;
+import io.holdfast.cli.admin.ResizeCommand;
+import io.holdfast.cli.admin.RetireJobsCommand;
+import io.holdfast.cli.admin.SnapshotCommand;
+import io.holdfast.cli.admin.StatusCommand;
+import io.holdfast.cli.admin.TopCommand;
+import io.holdfast.cli.admin.WatchCommand;
+import io.holdfast.cli.bench.BenchCommand;
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.http.Problem;
+import io.holdfast.cli.job.LockCommand;
+import io.holdfast.cli.job.OnceCommand;
+import io.holdfast.cli.lease.AcquireCommand;
+import io.holdfast.cli.lease.ReleaseCommand;
+import io.holdfast.cli.lease.RenewCommand;
+import io.holdfast.cli.lease.WithdrawCommand;
+import io.holdfast.cli.peer.DemoCommand;
+import io.holdfast.cli.peer.DevCommand;
+import io.holdfast.cli.peer.PodCommand;
+import io.holdfast.cli.peer.ServerCommand;
 import io.holdfast.cli.text.Durations;
 import io.holdfast.cli.text.MaskingWriter;
 import io.holdfast.raft.spi.StorageException;
@@ -131,7 +158,7 @@ public final class Main {
     return commandLine().execute(arguments);
   }
 
-  static CommandLine commandLine() {
+  public static CommandLine commandLine() {
     CommandLine commandLine = prepared(new CommandLine(new Main()));
     for (CommandLine sub : commandLine.getSubcommands().values()) {
       sub.getCommandSpec().mixinStandardHelpOptions(true);

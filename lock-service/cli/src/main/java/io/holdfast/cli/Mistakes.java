@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.text.MaskingWriter;
 import io.holdfast.server.config.NearestName;
 import java.io.PrintWriter;

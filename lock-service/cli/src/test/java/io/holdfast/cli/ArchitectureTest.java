@@ -38,6 +38,15 @@ class ArchitectureTest {
   }
 
   @Test
+  void theGroupsOfCommandsShareOnlyWhatIsCommon() {
+    slices()
+        .matching("io.holdfast.cli.(job|lease|admin|peer|bench)")
+        .should()
+        .notDependOnEachOther()
+        .check(CLASSES);
+  }
+
+  @Test
   void filesOutsideTheLogAreWrittenThroughDurableFile() {
     assertThat(CLASSES.stream().filter(ArchitectureTest::writesFiles).map(JavaClass::getName))
         .containsExactlyInAnyOrder(

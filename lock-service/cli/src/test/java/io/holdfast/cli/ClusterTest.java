@@ -9,6 +9,7 @@ import io.holdfast.cli.bench.Load;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.RunningJava;
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
@@ -42,9 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
 /** Real peer processes, killed as crashes kill them. */
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Tag("slow")
-class ClusterTest {
+public @Timeout(value = 5, unit = TimeUnit.MINUTES) @Tag("slow") class ClusterTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final double PAIRS_PER_SECOND = 200;
 
@@ -327,7 +326,7 @@ class ClusterTest {
     }
   }
 
-  static void signal(String name, long target) throws Exception {
+  public static void signal(String name, long target) throws Exception {
     new ProcessBuilder("sh", "-c", "kill -s " + name + " -- " + target).start().waitFor();
   }
 
@@ -342,7 +341,7 @@ class ClusterTest {
   }
 
   /** A process that has ended may still be listed, until its parent asks for its exit code. */
-  static boolean runs(String pid) {
+  public static boolean runs(String pid) {
     try {
       String stat = Files.readString(Path.of("/proc", pid, "stat"));
       return stat.charAt(stat.lastIndexOf(')') + 2) != 'Z';

@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.text.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 
 /** A command in a process group of its own and without a terminal, as under a supervisor. */
-final class CommandProcess implements AutoCloseable {
+public final class CommandProcess implements AutoCloseable {
   private final Path output;
   private final Process process;
 
-  CommandProcess(Path folder, Map<String, String> variables, List<String> arguments)
+  public CommandProcess(Path folder, Map<String, String> variables, List<String> arguments)
       throws IOException {
     output = Files.createTempFile(folder, "output", "");
     ProcessBuilder builder = builder(arguments).redirectErrorStream(true);
@@ -33,28 +33,28 @@ final class CommandProcess implements AutoCloseable {
     return new ProcessBuilder(line);
   }
 
-  Process process() {
+  public Process process() {
     return process;
   }
 
   /** Standard output and standard error so far. */
-  String output() throws IOException {
+  public String output() throws IOException {
     return Files.readString(output);
   }
 
-  void awaitOutput(String text) {
+  public void awaitOutput(String text) {
     await(text).until(this::output, it -> it.contains(text));
   }
 
-  void signal(String name) throws Exception {
+  public void signal(String name) throws Exception {
     ClusterTest.signal(name, process.pid());
   }
 
-  void signalGroup(String name) throws Exception {
+  public void signalGroup(String name) throws Exception {
     ClusterTest.signal(name, -process.pid());
   }
 
-  int awaitExit() throws InterruptedException {
+  public int awaitExit() throws InterruptedException {
     return process.waitFor();
   }
 

@@ -10,6 +10,7 @@ import io.holdfast.api.LockMode;
 import io.holdfast.api.Reply;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.Problem;
 import java.io.File;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.RunningJava;
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;

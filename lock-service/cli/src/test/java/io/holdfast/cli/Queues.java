@@ -4,11 +4,12 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.fixtures.Waits;
 
 /** Waits for requests that a test made without waiting for their answers. */
-final class Queues {
+public final class Queues {
   private Queues() {}
 
   /** Returns when so many requests wait for the lock. */
-  static void await(HoldfastClient client, String lock, int length) throws InterruptedException {
+  public static void await(HoldfastClient client, String lock, int length)
+      throws InterruptedException {
     Waits.await(length + " waits for " + lock)
         .until(() -> client.reads().lock(lock).waiting() == length);
   }

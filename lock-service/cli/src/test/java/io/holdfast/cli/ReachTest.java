@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.DeadlockException;
 import io.holdfast.client.HoldfastClient;

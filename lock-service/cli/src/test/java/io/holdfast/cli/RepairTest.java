@@ -4,6 +4,7 @@ import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.cluster.ClusterPlan;
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.client.Lease;
 import io.holdfast.locks.command.LockName;
 import io.holdfast.server.backup.BackupFile;

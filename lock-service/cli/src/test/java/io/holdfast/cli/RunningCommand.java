@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 
 /** A command that runs on a thread of this process. Closing it interrupts it. */
-final class RunningCommand implements AutoCloseable {
+public final class RunningCommand implements AutoCloseable {
   private final StringWriter output = new StringWriter();
   private final FutureTask<Integer> exitCode;
 
-  RunningCommand(List<String> arguments) {
+  public RunningCommand(List<String> arguments) {
     PrintWriter writer = new PrintWriter(output, true);
     exitCode =
         new FutureTask<>(
@@ -25,7 +25,7 @@ final class RunningCommand implements AutoCloseable {
   }
 
   /** Standard output and standard error so far. */
-  String output() {
+  public String output() {
     return output.toString();
   }
 
@@ -33,7 +33,7 @@ final class RunningCommand implements AutoCloseable {
     await(text).until(() -> output().contains(text));
   }
 
-  int awaitExit() throws Exception {
+  public int awaitExit() throws Exception {
     return exitCode.get();
   }
 

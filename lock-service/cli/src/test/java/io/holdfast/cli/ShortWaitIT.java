@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.client.HoldfastClient;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.Reply;
 import io.holdfast.cli.cluster.ClusterPlan;
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.Problem;
 import io.holdfast.raft.spi.StorageException;

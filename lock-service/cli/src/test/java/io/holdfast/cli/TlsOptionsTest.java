@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.holdfast.cli.cluster.RunningJava;
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.client.internal.files.TlsFiles;
 import io.holdfast.fixtures.Identity;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.fixtures.Waits;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.holdfast.server;
 
 import io.holdfast.api.Limits;
-import io.holdfast.server.gateway.GatewayMetrics;
+import io.holdfast.server.gateway.connection.GatewayMetrics;
 import io.holdfast.server.peer.Peer;
 import io.holdfast.service.metrics.PeerGauge;
 import java.util.Optional;

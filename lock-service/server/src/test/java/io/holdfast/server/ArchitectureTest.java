@@ -3,6 +3,7 @@ package io.holdfast.server;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -21,6 +22,36 @@ class ArchitectureTest {
   @Test
   void packagesHaveNoCycles() {
     slices().matching("io.holdfast.server.(**)").should().beFreeOfCycles().check(CLASSES);
+  }
+
+  @Test
+  void eachPackageOfTheGatewayUsesOnlyThoseBelowIt() {
+    String gateway = "io.holdfast.server.gateway";
+    layeredArchitecture()
+        .consideringOnlyDependenciesInLayers()
+        .layer("port")
+        .definedBy(gateway)
+        .layer("http")
+        .definedBy(gateway + ".http")
+        .layer("stream")
+        .definedBy(gateway + ".stream")
+        .layer("tls")
+        .definedBy(gateway + ".tls")
+        .layer("connection")
+        .definedBy(gateway + ".connection")
+        .layer("access")
+        .definedBy(gateway + ".access")
+        .whereLayer("port")
+        .mayNotBeAccessedByAnyLayer()
+        .whereLayer("http")
+        .mayOnlyBeAccessedByLayers("port")
+        .whereLayer("tls")
+        .mayOnlyBeAccessedByLayers("port")
+        .whereLayer("stream")
+        .mayOnlyBeAccessedByLayers("port", "http")
+        .whereLayer("access")
+        .mayNotAccessAnyLayer()
+        .check(CLASSES);
   }
 
   @Test

@@ -12,7 +12,7 @@ import io.holdfast.server.config.ConfigProblem;
 import io.holdfast.server.config.ConfigSources;
 import io.holdfast.server.config.OwnAddress;
 import io.holdfast.server.config.PeerList.PeerAddress;
-import io.holdfast.server.gateway.AuditLog;
+import io.holdfast.server.gateway.access.AuditLog;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;

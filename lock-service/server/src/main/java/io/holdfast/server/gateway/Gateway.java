@@ -1,5 +1,20 @@
 package io.holdfast.server.gateway;
 
+import io.holdfast.server.gateway.access.AuditLog;
+import io.holdfast.server.gateway.access.GatewayException;
+import io.holdfast.server.gateway.access.GatewaySettings;
+import io.holdfast.server.gateway.connection.Admission;
+import io.holdfast.server.gateway.connection.AdmittingTransport;
+import io.holdfast.server.gateway.connection.ClientLog;
+import io.holdfast.server.gateway.connection.GatewayMetrics;
+import io.holdfast.server.gateway.connection.GatewayParts;
+import io.holdfast.server.gateway.connection.Handshakes;
+import io.holdfast.server.gateway.connection.Monitors;
+import io.holdfast.server.gateway.connection.OpenConnections;
+import io.holdfast.server.gateway.http.MetricsText;
+import io.holdfast.server.gateway.tls.HandshakeEngine;
+import io.holdfast.server.gateway.tls.PortSecrets;
+import io.holdfast.server.gateway.tls.ServerOptions;
 import io.holdfast.service.PeerPort;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;

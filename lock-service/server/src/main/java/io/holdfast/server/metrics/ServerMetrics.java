@@ -1,8 +1,8 @@
 package io.holdfast.server.metrics;
 
 import io.holdfast.raft.PeerId;
-import io.holdfast.server.gateway.GatewayCounter;
-import io.holdfast.server.gateway.GatewayMetrics;
+import io.holdfast.server.gateway.connection.GatewayCounter;
+import io.holdfast.server.gateway.connection.GatewayMetrics;
 import io.holdfast.server.log.LogLosses;
 import io.holdfast.server.storage.StorageHealth;
 import io.holdfast.server.transport.TransportMetrics;

@@ -47,7 +47,8 @@ class ConsoleTest {
           .forEach((name, value) -> assertThat(page.headers().firstValue(name)).contains(value));
       assertThat(page.headers().firstValue("cache-control")).contains("no-store");
       assertThat(harness.get("/console/main.js").statusCode()).isEqualTo(200);
-      assertThat(harness.get("/console/..%2Fgateway%2Fopenapi.json").statusCode()).isEqualTo(404);
+      assertThat(harness.get("/console/..%2Fgateway%2Fhttp%2Fopenapi.json").statusCode())
+          .isEqualTo(404);
       assertThat(harness.get("/").headers().firstValue("location")).contains("console");
 
       assertThat(harness.get("/v1/whoami").statusCode()).isEqualTo(401);

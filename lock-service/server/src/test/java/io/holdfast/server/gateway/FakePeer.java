@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * A peer that answers from a script, on a thread of its own, one turn for each batch it is handed.
  * What it is asked can be taken from it.
  */
-final class FakePeer implements PeerPort, AutoCloseable {
+public final class FakePeer implements PeerPort, AutoCloseable {
   private static final long PERIOD = 1_800_000_000_000L;
   private static final Run RUN =
       new Run(PERIOD, "UTC", 1, 7, "host-7", "main", PERIOD, PERIOD + 900, RunOutcome.SUCCEEDED);
@@ -77,10 +77,10 @@ final class FakePeer implements PeerPort, AutoCloseable {
           List.of(
               new JobStatus.Period(
                   new PeriodEntry(PERIOD, PERIOD + 1, PeriodOutcome.FAILED, 1, 1, 1), 1)));
-  static final Skip SKIP = new Skip(Skip.Reason.DONE, PERIOD, RUN);
+  public static final Skip SKIP = new Skip(Skip.Reason.DONE, PERIOD, RUN);
 
-  static final LeaderHint LEADER = new LeaderHint("peer-1", "127.0.0.1:7070");
-  static final Holder HOLDER =
+  public static final LeaderHint LEADER = new LeaderHint("peer-1", "127.0.0.1:7070");
+  public static final Holder HOLDER =
       new Holder(
           7,
           "main",
@@ -99,7 +99,7 @@ final class FakePeer implements PeerPort, AutoCloseable {
       new SessionRow(7, 10_000, "job", "billing", 1, 1, 250, true);
 
   /** One request as it arrived. */
-  record Asked(ClientChannel channel, String principal, long id, Request request) {}
+  public record Asked(ClientChannel channel, String principal, long id, Request request) {}
 
   private final ExecutorService loop =
       Executors.newSingleThreadExecutor(task -> new Thread(task, "fake-peer"));
@@ -115,7 +115,7 @@ final class FakePeer implements PeerPort, AutoCloseable {
   private volatile Optional<String> rolloutObstacle = Optional.empty();
 
   /** Sets what to answer; null leaves the request without an answer. */
-  void answer(Function<Request, @Nullable Reply> with) {
+  public void answer(Function<Request, @Nullable Reply> with) {
     script = with;
   }
 
@@ -137,12 +137,12 @@ final class FakePeer implements PeerPort, AutoCloseable {
     return rolloutObstacle;
   }
 
-  void health(PeerState value) {
+  public void health(PeerState value) {
     health = value;
   }
 
   /** The next request that is not a hello. */
-  Asked takeAsked() throws InterruptedException {
+  public Asked takeAsked() throws InterruptedException {
     Asked next;
     do {
       next = asked.poll(30, TimeUnit.SECONDS);
@@ -152,7 +152,7 @@ final class FakePeer implements PeerPort, AutoCloseable {
   }
 
   /** Requests that came and were not taken yet. */
-  int askedCount() {
+  public int askedCount() {
     return asked.size();
   }
 
@@ -176,7 +176,7 @@ final class FakePeer implements PeerPort, AutoCloseable {
   }
 
   /** Sends events in one turn. */
-  void push(ClientChannel channel, Event... events) {
+  public void push(ClientChannel channel, Event... events) {
     loop.execute(
         () -> {
           for (Event event : events) {
@@ -186,7 +186,7 @@ final class FakePeer implements PeerPort, AutoCloseable {
         });
   }
 
-  void reply(Asked to, Reply reply) {
+  public void reply(Asked to, Reply reply) {
     loop.execute(
         () -> {
           to.channel().reply(to.id(), reply);
@@ -300,7 +300,7 @@ final class FakePeer implements PeerPort, AutoCloseable {
   }
 
   /** A reply to each request in which every field has a value. */
-  static Reply fullReply(Request request) {
+  public static Reply fullReply(Request request) {
     return switch (request.op()) {
       case HELLO ->
           new Reply.Welcome("peer-1", LEADER, new ServerLimits(1_000, 86_400_000, 64, 1024), 0);

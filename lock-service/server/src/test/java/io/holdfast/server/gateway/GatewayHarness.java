@@ -3,6 +3,9 @@ package io.holdfast.server.gateway;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.api.Limits;
+import io.holdfast.server.gateway.access.Gatekeeper;
+import io.holdfast.server.gateway.access.GatewayException;
+import io.holdfast.server.gateway.access.GatewaySettings;
 import io.holdfast.server.security.CurrentPrincipals;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,46 +17,46 @@ import java.net.http.HttpResponse;
 import java.util.Optional;
 
 /** A real gateway on a port of the system's choice, with a fake peer behind it. */
-final class GatewayHarness implements AutoCloseable {
-  static final int PATIENCE_MILLIS = 30_000;
-  static final ObjectMapper JSON = new ObjectMapper();
+public final class GatewayHarness implements AutoCloseable {
+  public static final int PATIENCE_MILLIS = 30_000;
+  public static final ObjectMapper JSON = new ObjectMapper();
 
-  final FakePeer peer = new FakePeer();
-  final Gateway gateway;
+  public final FakePeer peer = new FakePeer();
+  public final Gateway gateway;
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  GatewayHarness(GatewaySettings settings) throws GatewayException {
+  public GatewayHarness(GatewaySettings settings) throws GatewayException {
     gateway = Gateway.open(settings, peer, Optional.of(() -> "# metrics\n"));
   }
 
-  static GatewayHarness open() throws GatewayException {
+  public static GatewayHarness open() throws GatewayException {
     return new GatewayHarness(new Settings().build());
   }
 
   /** Settings of a test: generous unless it says otherwise. */
-  static final class Settings {
+  public static final class Settings {
     int loops = 1;
     int idleMillis = 600_000;
     int headerMillis = 600_000;
     int requestMillis = 600_000;
     int longPollMillis = 600_000;
     int heartbeatMillis = 600_000;
-    int drainMillis = 600_000;
+    public int drainMillis = 600_000;
     int bodyBytes = Limits.HTTP_BODY_BYTES_MAX;
     int headerBytes = 8_192;
     int uriBytes = 4_096;
-    int connections = 1_000;
-    int requestsInFlight = 10_000;
-    int requestsPerConnection = 1_000;
+    public int connections = 1_000;
+    public int requestsInFlight = 10_000;
+    public int requestsPerConnection = 1_000;
     int watchesPerConnection = 4;
     int unreadBytes = 16 << 20;
-    long clientBytes = 64 << 20;
-    int sharePercent = 100;
+    public long clientBytes = 64 << 20;
+    public int sharePercent = 100;
     Optional<GatewaySettings.Tls> tls = Optional.empty();
     Optional<CurrentPrincipals> principals = Optional.empty();
 
-    GatewaySettings build() {
+    public GatewaySettings build() {
       return new GatewaySettings(
           "127.0.0.1",
           0,
@@ -86,19 +89,19 @@ final class GatewayHarness implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + gateway.port() + path);
   }
 
-  HttpRequest.Builder request(String path) {
+  public HttpRequest.Builder request(String path) {
     return HttpRequest.newBuilder(uri(path));
   }
 
-  HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
+  public HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
     return client.send(request, HttpResponse.BodyHandlers.ofString());
   }
 
-  HttpClient client() {
+  public HttpClient client() {
     return client;
   }
 
-  HttpResponse<String> get(String path) throws IOException, InterruptedException {
+  public HttpResponse<String> get(String path) throws IOException, InterruptedException {
     return send(request(path).GET().build());
   }
 
@@ -118,17 +121,17 @@ final class GatewayHarness implements AutoCloseable {
     return send(request(path).DELETE().build());
   }
 
-  static JsonNode json(HttpResponse<String> response) throws IOException {
+  public static JsonNode json(HttpResponse<String> response) throws IOException {
     return JSON.readTree(response.body());
   }
 
-  Socket socket() throws IOException {
+  public Socket socket() throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port());
     socket.setSoTimeout(PATIENCE_MILLIS);
     return socket;
   }
 
-  RawStream stream() throws IOException {
+  public RawStream stream() throws IOException {
     return RawStream.upgrade(socket());
   }
 

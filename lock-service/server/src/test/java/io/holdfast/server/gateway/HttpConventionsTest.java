@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.server.gateway.access.GatewayException;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;

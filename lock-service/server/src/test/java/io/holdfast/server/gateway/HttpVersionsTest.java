@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.holdfast.fixtures.Identity;
 import io.holdfast.server.config.ClientCertificates;
 import io.holdfast.server.config.TlsProvider;
+import io.holdfast.server.gateway.access.GatewaySettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

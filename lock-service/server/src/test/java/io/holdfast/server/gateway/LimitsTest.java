@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class LimitsTest {
+public class LimitsTest {
   private final GatewayHarness.Settings settings = new GatewayHarness.Settings();
 
   @Test
@@ -185,7 +185,7 @@ class LimitsTest {
   }
 
   /** Sends bytes and reads to the end of the connection, or to the end of one small answer. */
-  static String exchange(GatewayHarness harness, String bytes) throws Exception {
+  public static String exchange(GatewayHarness harness, String bytes) throws Exception {
     try (Socket socket = harness.socket()) {
       socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
       socket.getOutputStream().flush();

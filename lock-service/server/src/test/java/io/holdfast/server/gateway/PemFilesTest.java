@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.holdfast.client.internal.files.TlsFiles;
 import io.holdfast.server.config.ClientCertificates;
 import io.holdfast.server.config.TlsProvider;
+import io.holdfast.server.gateway.access.GatewayException;
+import io.holdfast.server.gateway.access.GatewaySettings;
 import io.holdfast.server.log.LoggedLines;
 import java.io.IOException;
 import java.net.Socket;

@@ -16,7 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** A stream as a client of few means would speak it: bytes on a blocking socket. */
-final class RawStream implements AutoCloseable {
+public final class RawStream implements AutoCloseable {
   private static final String UPGRADE =
       """
       GET /v1/stream HTTP/1.1
@@ -37,7 +37,7 @@ final class RawStream implements AutoCloseable {
     this.out = new DataOutputStream(socket.getOutputStream());
   }
 
-  static RawStream upgrade(Socket socket) throws IOException {
+  public static RawStream upgrade(Socket socket) throws IOException {
     RawStream stream = new RawStream(socket);
     stream.out.write(UPGRADE.replace("\n", "\r\n").getBytes(StandardCharsets.US_ASCII));
     String head = readHead(stream.in);
@@ -46,7 +46,7 @@ final class RawStream implements AutoCloseable {
   }
 
   /** Reads the head of an HTTP answer. */
-  static String readHead(DataInputStream in) throws IOException {
+  public static String readHead(DataInputStream in) throws IOException {
     ByteArrayOutputStream head = new ByteArrayOutputStream();
     while (!head.toString(StandardCharsets.US_ASCII).endsWith("\r\n\r\n")) {
       int next = in.read();
@@ -58,13 +58,13 @@ final class RawStream implements AutoCloseable {
     return head.toString(StandardCharsets.US_ASCII);
   }
 
-  RawStream hello() throws IOException {
+  public RawStream hello() throws IOException {
     send("{\"id\":1,\"op\":\"hello\",\"protocol\":1,\"client\":\"test\"}");
     assertThat(next().path("result").asText()).isEqualTo("welcome");
     return this;
   }
 
-  void send(String json) throws IOException {
+  public void send(String json) throws IOException {
     byte[] body = json.getBytes(StandardCharsets.UTF_8);
     ByteArrayOutputStream frame = new ByteArrayOutputStream();
     DataOutputStream data = new DataOutputStream(frame);
@@ -80,7 +80,7 @@ final class RawStream implements AutoCloseable {
   }
 
   /** The next message, whatever frame it came in. */
-  JsonNode next() throws IOException {
+  public JsonNode next() throws IOException {
     while (read.isEmpty()) {
       JsonNode frame = nextFrame();
       if (frame.isArray()) {

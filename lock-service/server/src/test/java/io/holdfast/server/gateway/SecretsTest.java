@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.holdfast.fixtures.Identity;
 import io.holdfast.server.config.ClientCertificates;
 import io.holdfast.server.config.TlsProvider;
+import io.holdfast.server.gateway.access.GatewaySettings;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;

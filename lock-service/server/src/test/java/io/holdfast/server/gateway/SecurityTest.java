@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.fixtures.Identity;
 import io.holdfast.server.config.ClientCertificates;
 import io.holdfast.server.config.TlsProvider;
+import io.holdfast.server.gateway.access.GatewayException;
+import io.holdfast.server.gateway.access.GatewaySettings;
 import io.holdfast.server.security.CurrentPrincipals;
 import io.holdfast.server.security.Principals;
 import java.io.ByteArrayOutputStream;

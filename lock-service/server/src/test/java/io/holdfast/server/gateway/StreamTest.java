@@ -12,6 +12,8 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
 import io.holdfast.service.call.ClientChannel;
+import io.holdfast.server.gateway.connection.GatewayCounter;
+import io.holdfast.service.call.ClientChannel;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.net.URI;
@@ -28,8 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-@Tag("slow")
-class StreamTest {
+public @Tag("slow") class StreamTest {
   @Test
   void answersComeWithTheIdsOfTheirRequestsAndEventsInBetween() throws Exception {
     try (GatewayHarness harness = GatewayHarness.open();
@@ -333,7 +334,7 @@ class StreamTest {
     }
   }
 
-  static String acquire(long id) {
+  public static String acquire(long id) {
     return "{\"id\":"
         + id
         + ",\"op\":\"acquire\",\"session\":7,\"lock\":\"a\",\"requestId\":"

@@ -11,6 +11,7 @@ import io.holdfast.client.internal.files.TlsFiles;
 import io.holdfast.fixtures.Waits;
 import io.holdfast.server.config.ClientCertificates;
 import io.holdfast.server.config.TlsProvider;
+import io.holdfast.server.gateway.access.GatewaySettings;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;

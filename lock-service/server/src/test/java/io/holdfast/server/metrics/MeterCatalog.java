@@ -1,6 +1,10 @@
 package io.holdfast.server.metrics;
 
-import io.holdfast.server.gateway.GatewayCounter;
+import io.holdfast.server.gateway.connection.GatewayCounter;
+import io.holdfast.service.metrics.PeerCounter;
+import io.holdfast.service.metrics.PeerGauge;
+import io.holdfast.service.metrics.PeerTimer;
+import io.holdfast.server.gateway.connection.GatewayCounter;
 import io.holdfast.service.metrics.PeerCounter;
 import io.holdfast.service.metrics.PeerGauge;
 import io.holdfast.service.metrics.PeerTimer;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.raft.PeerId;
 import io.holdfast.server.DocumentedPage;
-import io.holdfast.server.gateway.GatewayMetrics;
 import io.holdfast.server.gateway.GatewayMetricsFixture;
+import io.holdfast.server.gateway.connection.GatewayMetrics;
 import io.holdfast.server.storage.StorageHealth;
 import io.holdfast.server.transport.TransportMetrics;
 import io.holdfast.service.metrics.PeerMetrics;

@@ -1,0 +1,270 @@
+package io.holdfast.cli.job;
+
+import io.holdfast.cli.common.ExitCodes;
+import io.holdfast.cli.text.Durations;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.Lease;
+import io.holdfast.client.LeaseLostException;
+import io.holdfast.client.LossReason;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Runs a command under a granted lease, decides the outcome, and releases the lease with it. */
+final class JobAttempt {
+  /**
+   * Where {@code holdfast lock} and {@code holdfast once} differ.
+   *
+   * @param childrenWait how long processes may run on after the command has exited
+   * @param childrenMustFinish whether the attempt fails if work outlasts that time
+   */
+  record Rules(
+      Duration childrenWait,
+      boolean childrenMustFinish,
+      Duration keepFor,
+      boolean keepAfterFailure) {}
+
+  /** What the command line asks for. */
+  record Plan(
+      List<String> command,
+      Duration grace,
+      boolean stopsCommandFirst,
+      Duration maxHold,
+      PeriodOptions period,
+      Rules rules) {}
+
+  enum Outcome {
+    SUCCEEDED,
+    /** The work has finished under the lock, but the service has not confirmed the success. */
+    UNCONFIRMED,
+    /** The command has failed by itself. */
+    FAILED,
+    /** The work was terminated at a time limit. */
+    TIMED_OUT,
+    GIVEN_BACK,
+    NOT_STARTED,
+    LOST,
+    /** An administrator has force-released the lock. */
+    REVOKED
+  }
+
+  /** How an attempt has ended. Its number is 0 without a period. */
+  record Result(Outcome outcome, int exitCode, int number) {}
+
+  private final Lease lease;
+  private final Plan plan;
+  private final OrderlyExit exit;
+  private final JobSignals signals;
+  private final JobOutput output;
+  private final AtomicBoolean lost = new AtomicBoolean();
+  private volatile long startNanos;
+  private volatile boolean revoked;
+  private volatile boolean overdue;
+  private volatile boolean working = true;
+
+  JobAttempt(Lease lease, Plan plan, OrderlyExit exit, JobSignals signals, JobOutput output) {
+    this.lease = lease;
+    this.plan = plan;
+    this.exit = exit;
+    this.signals = signals;
+    this.output = output;
+  }
+
+  Result run() throws InterruptedException {
+    startNanos = System.nanoTime();
+    Job job;
+    try {
+      Job.Terms terms = new Job.Terms(lease::sessionTtl, lease::remaining, plan.grace());
+      job = signals.start(() -> exit.start(plan.command(), variables(), terms, this::stop));
+    } catch (IOException e) {
+      output.say("the command could not be started: " + e.getMessage());
+      release(Duration.ZERO, true);
+      return result(Outcome.NOT_STARTED, ExitCodes.COMMAND_NOT_STARTED);
+    }
+    watch(job);
+    int exitCode = job.awaitEnd();
+    boolean heldToTheEnd = lease.isValid();
+    // The command may have died of a stop signal that its children are still handling.
+    exit.stayIfSignalledWhile(signals::isGroupSignalled);
+    Duration childrenWait = childrenWait(exitCode);
+    working = heldToTheEnd && !childrenWait.isZero();
+    job.endAfter(working ? childrenWait : Duration.ZERO);
+    working = false;
+    exit.stayIfSignalled();
+    if (!heldToTheEnd && !lost.getAndSet(true)) {
+      output.say("the lease on " + lease.lock() + " was lost before the command was seen to exit");
+    }
+    output.name(job.terminated(), !lost.get() && !overdue);
+    if (lost.get()) {
+      return result(revoked ? Outcome.REVOKED : Outcome.LOST, ExitCodes.LEASE_LOST);
+    }
+    return finish(job, exitCode);
+  }
+
+  /** After a failure, a log filter or a mailer may finish, but the next attempt is waiting. */
+  private Duration childrenWait(int exitCode) {
+    Duration limit = Durations.shorter(plan.rules().childrenWait(), holdLeft());
+    return exitCode == ExitCodes.OK ? limit : Durations.shorter(limit, plan.grace());
+  }
+
+  private Duration holdLeft() {
+    Duration left = plan.maxHold().minusNanos(System.nanoTime() - startNanos);
+    return left.isNegative() ? Duration.ZERO : left;
+  }
+
+  private Result finish(Job job, int commandsCode) {
+    Outcome outcome = outcome(job, commandsCode);
+    int exitCode = outcome == Outcome.TIMED_OUT ? ExitCodes.LEASE_LOST : commandsCode;
+    if (lease.period().isEmpty()) {
+      boolean keeps = outcome == Outcome.SUCCEEDED || plan.rules().keepAfterFailure();
+      release(keeps ? plan.rules().keepFor() : Duration.ZERO, false);
+    } else if (outcome == Outcome.SUCCEEDED) {
+      return recordSuccess();
+    } else {
+      lease.reportExitCode(exitCode);
+      release(Duration.ZERO, outcome == Outcome.GIVEN_BACK || outcome == Outcome.NOT_STARTED);
+    }
+    return result(outcome, exitCode);
+  }
+
+  private Outcome outcome(Job job, int exitCode) {
+    if (overdue) {
+      return Outcome.TIMED_OUT;
+    }
+    if (job.failedToStart()) {
+      return Outcome.NOT_STARTED;
+    }
+    if (exitCode != ExitCodes.OK) {
+      return plan.period().givesBack(exitCode) ? Outcome.GIVEN_BACK : Outcome.FAILED;
+    }
+    if (plan.rules().childrenMustFinish() && hasTerminated(job, Job.Role.WORK)) {
+      output.say(
+          "the work is unfinished: let the command wait for its children, or raise --children-wait");
+      return Outcome.TIMED_OUT;
+    }
+    if (lease.period().isPresent()) {
+      warnOfUnfinishedWork(job);
+    }
+    return Outcome.SUCCEEDED;
+  }
+
+  private static boolean hasTerminated(Job job, Job.Role role) {
+    return job.terminated().stream().anyMatch(it -> it.role() == role);
+  }
+
+  private void warnOfUnfinishedWork(Job job) {
+    String advice =
+        "; the run counts as a success. To change the user, put su before holdfast, or use setpriv";
+    List<String> strays = job.strays();
+    if (!strays.isEmpty()) {
+      output.warnOfProcesses(
+          "unfinished work may still run as another user (pid "
+              + String.join(", ", strays)
+              + ")"
+              + advice);
+    } else if (plan.rules().childrenMustFinish() && hasTerminated(job, Job.Role.UNKNOWN)) {
+      output.warnOfProcesses("that was a daemon, or unfinished work under su" + advice);
+    }
+  }
+
+  /** Releases the lease of a period whose work has finished. */
+  Result recordSuccess() {
+    try {
+      lease.reportExitCode(ExitCodes.OK);
+      lease.succeed();
+      return result(Outcome.SUCCEEDED, ExitCodes.OK);
+    } catch (HoldfastException e) {
+      output.say("the command has succeeded, but " + e.getMessage());
+      return result(
+          Outcome.UNCONFIRMED,
+          e instanceof LeaseLostException ? ExitCodes.LEASE_LOST : ExitCodes.OUTCOME_UNKNOWN);
+    }
+  }
+
+  private Result result(Outcome outcome, int exitCode) {
+    return new Result(outcome, exitCode, lease.attempt());
+  }
+
+  private void watch(Job job) {
+    lease.onAtRisk(
+        () ->
+            output.progress("keep-alives are not being acknowledged; the lease may be lost soon"));
+    lease.onLost(reason -> loseTo(job, reason));
+    if (!plan.maxHold().equals(Durations.FOREVER)) {
+      Thread timer = new Thread(() -> endIfOverdue(job), "max-hold");
+      timer.setDaemon(true);
+      timer.start();
+    }
+  }
+
+  private void endIfOverdue(Job job) {
+    try {
+      if (!job.endsWithin(plan.maxHold())) {
+        overdue = true;
+        output.say(
+            "--max-hold "
+                + Durations.exact(plan.maxHold().toMillis())
+                + " has elapsed; ending the command");
+        job.end();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void stop(Job job) throws InterruptedException {
+    job.stop(signals.reachOfStop(), plan.stopsCommandFirst(), holdLeft());
+    working = false;
+    output.name(job.terminated(), false);
+    if (plan.rules().keepAfterFailure()) {
+      release(plan.rules().keepFor(), false);
+    }
+  }
+
+  private Map<String, String> variables() {
+    Map<String, String> variables = new HashMap<>();
+    variables.put("HOLDFAST_TOKEN", Long.toString(lease.token()));
+    variables.put("HOLDFAST_LOCK", lease.lock());
+    variables.put("HOLDFAST_SESSION", Long.toString(lease.session()));
+    if (lease.period().isPresent()) {
+      variables.put("HOLDFAST_PERIOD", plan.period().format(lease.period().get()));
+      variables.put("HOLDFAST_ATTEMPT", Integer.toString(lease.attempt()));
+    }
+    return variables;
+  }
+
+  private void loseTo(Job job, LossReason reason) {
+    revoked = reason == LossReason.REVOKED;
+    if (working && !lost.getAndSet(true)) {
+      output.say("the lease on " + lease.lock() + " is lost (" + reason + "); ending the command");
+      end(job);
+    }
+  }
+
+  private static void end(Job job) {
+    try {
+      job.end();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void release(Duration keep, boolean didNoWork) {
+    try {
+      if (didNoWork) {
+        lease.giveBack();
+      } else {
+        lease.release(keep);
+      }
+    } catch (HoldfastException e) {
+      String problem =
+          keep.isZero()
+              ? "the lock was not released cleanly: "
+              : "--keep-for is not confirmed, so it may run again too soon: ";
+      output.say((didNoWork ? "" : "the command is done, but ") + problem + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.holdfast.cli.job;
+
+import static io.holdfast.fixtures.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.cli.Main;
+import io.holdfast.cli.RunningCommand;
+import io.holdfast.cli.cluster.RunningJava;
+import io.holdfast.cli.common.ExitCodes;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.LockInfo;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code holdfast lock} with {@code --keep-for} and {@code --max-hold}. */
+@EnabledOnOs(OS.LINUX)
+@Timeout(180)
+@Tag("slow")
+class LockDurationsTest {
+  @TempDir private static Path data;
+  private static OnePeer peer;
+  private static HoldfastClient rival;
+
+  private final String lock = UUID.randomUUID().toString();
+
+  @TempDir private Path folder;
+
+  @BeforeAll
+  static void startAPeer() throws Exception {
+    peer = OnePeer.start(data);
+    rival = peer.rival();
+  }
+
+  @AfterAll
+  static void stopIt() {
+    peer.close();
+  }
+
+  /** The script gets the test's folder as {@code $0}. */
+  private List<String> line(String options, String script) {
+    List<String> line = new ArrayList<>(List.of("lock", lock, "--timeout=60s"));
+    line.add("--endpoints=" + peer.endpoint());
+    line.addAll(List.of(options.split(" ")));
+    line.addAll(List.of("--", "sh", "-c", script, folder.toString()));
+    return line;
+  }
+
+  private List<Boolean> keptHolds() throws InterruptedException {
+    return rival.reads().lock(lock).holders().stream().map(LockInfo.Holder::kept).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--max-hold=1h --grace=forever,         exit 0,        0,   true",
+    "--shared,                              exit 0,        0,   true",
+    "--ttl=10s,                             exit 3,        3,   false",
+    "--ttl=10s,                             kill -9 $$,    137, false",
+    "--keep-after-failure,                  exit 3,        3,   true",
+    "--max-hold=100ms,                      sleep 600,     76,  false",
+    "--max-hold=100ms --keep-after-failure, sleep 600,     76,  true"
+  })
+  void theNextHostSkipsOnlyAfterSuccessUnlessAskedOtherwise(
+      String options, String script, int exitCode, boolean kept) throws Exception {
+    RunningCommand first = new RunningCommand(line("--wait=0s --keep-for=1h " + options, script));
+    assertThat(first.awaitExit()).as(first.output()).isEqualTo(exitCode);
+
+    RunningCommand next = new RunningCommand(line("--wait=0s", "touch $0/ran"));
+    assertThat(next.awaitExit()).isEqualTo(kept ? ExitCodes.LOCK_NOT_GRANTED : 0);
+    assertThat(Files.exists(folder.resolve("ran"))).isEqualTo(!kept);
+    assertThat(next.output().contains("the command was skipped")).isEqualTo(kept);
+  }
+
+  @Test
+  void anOverdueCommandHasTheLockWhileItCleansUpAndCountsAsFailed() throws Exception {
+    String script =
+        "trap 'touch $0/cleaning; until [ -e $0/go ]; do sleep 0.05; done; exit 0' TERM;"
+            + " while :; do sleep 0.05; done 2>/dev/null";
+    RunningCommand job =
+        new RunningCommand(line("--wait=0s --keep-for=1h --max-hold=1s --grace=2m", script));
+    await("SIGTERM").until(() -> Files.exists(folder.resolve("cleaning")));
+    assertThat(keptHolds()).containsExactly(false);
+
+    Files.createFile(folder.resolve("go"));
+    assertThat(job.awaitExit()).isEqualTo(ExitCodes.LEASE_LOST);
+    assertThat(job.output()).contains("--max-hold 1 s has elapsed");
+    assertThat(keptHolds()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void sigtermIsAFailure(boolean afterFailure) throws Exception {
+    List<String> line = new ArrayList<>();
+    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    line.add("-XX:TieredStopAtLevel=1");
+    line.addAll(RunningJava.classOptions());
+    line.add(Main.class.getName());
+    String options = "--wait=0s --keep-for=1h" + (afterFailure ? " --keep-after-failure" : "");
+    line.addAll(line(options, "touch $0/begun; exec sleep 600"));
+    Process job = new ProcessBuilder(line).start();
+    try {
+      await("the job").until(() -> Files.exists(folder.resolve("begun")));
+    } finally {
+      job.destroy();
+    }
+    job.waitFor();
+    assertThat(keptHolds()).isEqualTo(afterFailure ? List.of(true) : List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--keep-for=25h,       2, --keep-for must be at most 24h",
+    "--keep-for=forever,   2, --keep-for must be at most 24h",
+    "--keep-after-failure, 2, requires --keep-for",
+    "--max-hold=0s,        2, --max-hold must be from 1ms",
+    "--keep-for=1s,        0, Add --wait 0s to skip it"
+  })
+  void aMistakeIsExplained(String options, int exitCode, String message) throws Exception {
+    RunningCommand job = new RunningCommand(line(options, "true"));
+    assertThat(job.awaitExit()).isEqualTo(exitCode);
+    assertThat(job.output()).contains(message);
+  }
+}

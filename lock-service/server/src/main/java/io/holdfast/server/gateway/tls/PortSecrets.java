@@ -1,0 +1,132 @@
+package io.holdfast.server.gateway.tls;
+
+import io.holdfast.client.internal.files.Authorities;
+import io.holdfast.client.internal.files.PemFile;
+import io.holdfast.client.internal.files.TlsFiles;
+import io.holdfast.server.gateway.access.GatewayException;
+import io.holdfast.server.gateway.access.GatewaySettings;
+import io.holdfast.server.security.CertificateExpiry;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The key and the trust of the client port, as read from their files. Each is renewed by itself.
+ */
+public record PortSecrets(Key key, Optional<Trust> trust) {
+  private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.gateway");
+
+  public record Key(List<Certificate> chain, KeyManagerFactory managers) {}
+
+  record Trust(Authorities authorities, TrustManager manager) {
+    Optional<String> flaw() {
+      return authorities.trusted().isEmpty()
+          ? Optional.of(
+              "every client certificate will be refused: tls.client-ca-file holds no certificate"
+                  + " whose trust settings allow TLS clients")
+          : Optional.empty();
+    }
+  }
+
+  public static PortSecrets read(GatewaySettings.Tls tls) throws GatewayException {
+    Set<String> warnings = new LinkedHashSet<>(); // One file may serve several keys.
+    try {
+      Key key = readKey(tls, warnings::add);
+      Optional<Trust> trust = readTrust(tls, warnings::add);
+      warnings.forEach(LOG::warn);
+      return new PortSecrets(forProvider(tls, key), trust);
+    } catch (IOException | GeneralSecurityException e) {
+      throw new GatewayException("cannot load the files of tls.*: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Reads the files again, and keeps what is unchanged or has no working successor.
+   *
+   * @param refusals gets the reasons
+   */
+  public PortSecrets renewed(GatewaySettings.Tls tls, List<String> refusals) {
+    Set<String> warnings = new LinkedHashSet<>();
+    Key nextKey = key;
+    try {
+      Key read = readKey(tls, warnings::add);
+      Optional<String> flaw = flawOf(read);
+      if (flaw.isPresent() && flawOf(key).isEmpty()) {
+        refusals.add(tls.certificateFile() + " cannot be used: " + flaw.get());
+      } else if (!read.chain().equals(key.chain())) {
+        nextKey = forProvider(tls, read);
+      }
+    } catch (IOException | GeneralSecurityException e) {
+      refusals.add(String.valueOf(e.getMessage()));
+    }
+    Optional<Trust> nextTrust = trust;
+    try {
+      Optional<Trust> read = readTrust(tls, warnings::add);
+      if (!read.map(Trust::authorities).equals(trust.map(Trust::authorities))) {
+        nextTrust = read;
+      }
+    } catch (IOException | GeneralSecurityException e) {
+      refusals.add(String.valueOf(e.getMessage()));
+    }
+    if (refusals.isEmpty()) { // Otherwise each retry would repeat them.
+      warnings.forEach(LOG::warn);
+    }
+    return new PortSecrets(nextKey, nextTrust);
+  }
+
+  /** Why handshakes will fail now. */
+  public Optional<String> flaw() {
+    return flawOf(key)
+        .map(why -> "clients will refuse the client port: " + why)
+        .or(() -> trust.flatMap(Trust::flaw));
+  }
+
+  public long expirySeconds() {
+    return CertificateExpiry.of(
+        key.chain(), trust.stream().map(Trust::manager).toArray(TrustManager[]::new));
+  }
+
+  /** Clients need not use the rest of the chain. */
+  private static Optional<String> flawOf(Key key) {
+    return key.chain().stream()
+        .findFirst()
+        .flatMap(first -> CertificateExpiry.outOfDate((X509Certificate) first));
+  }
+
+  private static Key readKey(GatewaySettings.Tls tls, Consumer<String> warn)
+      throws IOException, GeneralSecurityException {
+    KeyManagerFactory keys =
+        TlsFiles.keys(new TlsFiles.Own(tls.certificateFile(), tls.keyFile()), warn);
+    return new Key(KeyPairCheck.require(keys), keys);
+  }
+
+  private static Optional<Trust> readTrust(GatewaySettings.Tls tls, Consumer<String> warn)
+      throws IOException, GeneralSecurityException {
+    if (tls.clientCaFile().isEmpty()) {
+      return Optional.empty();
+    }
+    Authorities authorities =
+        PemFile.read(tls.clientCaFile().get(), warn)
+            .authoritiesEvenIfAllRejected(Authorities.Purpose.CLIENTS);
+    return Optional.of(new Trust(authorities, authorities.trustManager()));
+  }
+
+  /** The provider is chosen with each key, because a reload may bring one of another type. */
+  private static Key forProvider(GatewaySettings.Tls tls, Key key) throws GeneralSecurityException {
+    Optional<String> obstacle = BoringSsl.obstacle(tls, key.managers());
+    LOG.info(
+        "TLS provider of the client port: {}",
+        obstacle.map(why -> "JDK (" + why + ")").orElse("BoringSSL"));
+    return obstacle.isPresent() ? key : new Key(key.chain(), BoringSsl.adopt(key.managers()));
+  }
+}
