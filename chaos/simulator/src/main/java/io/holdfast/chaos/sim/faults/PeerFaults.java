@@ -72,7 +72,7 @@ public final class PeerFaults {
    * at 1.2 to 2.5 times that rate, so a backlog grows gradually, and no message takes long.
    */
   public void overloadUplink(ServicePeer victim, long lastsNanos, Random choices) {
-    long bits = 1_000 * SeededRandom.between(choices, 256, 512) << choices.nextInt(4);
+    long bits = 1_000 * (SeededRandom.between(choices, 256, 512) << choices.nextInt(4));
     long bytesPerSecond = bits / 8 * SeededRandom.between(choices, 12, 25) / 10;
     long everyNanos = 1_000_000_000L * STREAM_WRITE_BYTES / bytesPerSecond;
     world.note(
