@@ -11,7 +11,6 @@ import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
-import io.holdfast.service.call.ClientChannel;
 import io.holdfast.server.gateway.connection.GatewayCounter;
 import io.holdfast.service.call.ClientChannel;
 import java.io.ByteArrayOutputStream;

@@ -3,7 +3,6 @@ package io.holdfast.server.gateway.connection;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
-import io.holdfast.service.call.RequestWeight;
 import io.holdfast.server.gateway.access.GatewaySettings;
 import io.holdfast.service.call.RequestWeight;
 import java.util.concurrent.ConcurrentHashMap;

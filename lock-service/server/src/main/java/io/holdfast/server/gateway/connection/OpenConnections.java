@@ -3,7 +3,6 @@ package io.holdfast.server.gateway.connection;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.locks.LargestCount;
-import io.holdfast.service.metrics.LimitUse;
 import io.holdfast.server.gateway.access.DescriptorLimit;
 import io.holdfast.server.gateway.access.GatewaySettings;
 import io.holdfast.service.metrics.LimitUse;

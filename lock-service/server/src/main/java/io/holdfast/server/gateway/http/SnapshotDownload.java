@@ -4,7 +4,6 @@ import io.holdfast.api.Reply;
 import io.holdfast.server.gateway.access.AuditLog;
 import io.holdfast.server.gateway.connection.Admission;
 import io.holdfast.server.gateway.connection.GatewayCounter;
-import io.holdfast.service.backup.BackupSink;
 import io.holdfast.service.backup.BackupHeader;
 import io.holdfast.service.backup.BackupSink;
 import io.vertx.core.Context;

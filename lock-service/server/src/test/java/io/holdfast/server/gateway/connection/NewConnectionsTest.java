@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Op;
 import io.holdfast.fixtures.Waits;
-import io.holdfast.service.admission.PeerState;
 import io.holdfast.server.gateway.FakePeer;
 import io.holdfast.server.gateway.GatewayHarness;
 import io.holdfast.server.gateway.RawStream;

@@ -9,7 +9,6 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.server.DocumentedPage;
-import io.holdfast.service.admission.PeerState;
 import io.holdfast.server.gateway.FakePeer;
 import io.holdfast.server.gateway.GatewayHarness;
 import io.holdfast.service.admission.PeerState;
