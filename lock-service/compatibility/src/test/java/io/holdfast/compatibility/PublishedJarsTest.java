@@ -104,8 +104,10 @@ class PublishedJarsTest {
     Set<String> breaks = new TreeSet<>();
     for (JApiClass type :
         new JarArchiveComparator(options).compare(archives(before), archives(today))) {
-      if (type.getChangeStatus() != JApiChangeStatus.NEW) {
-        String name = type.getFullyQualifiedName();
+      String name = type.getFullyQualifiedName();
+      if (type.getChangeStatus() == JApiChangeStatus.REMOVED) {
+        add(breaks, name, type); // This line stands for its members too.
+      } else if (type.getChangeStatus() != JApiChangeStatus.NEW) {
         add(breaks, name, type);
         add(breaks, name, type.getSuperclass());
         type.getInterfaces()
