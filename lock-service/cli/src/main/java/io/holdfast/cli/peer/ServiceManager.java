@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * the second choice, because under {@code NotifyAccess=main} only the JVM's own child is heard.
  */
 final class ServiceManager {
-  private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.cli.peer.ServiceManager");
+  private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.cli.ServiceManager");
   private static final String ALIVE = "WATCHDOG=1";
 
   /** Answers each line with an exit code, and ends with this process. */
