@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One peer as its clients see it. It takes their requests, gets them served by the leader, and
- * reports the events of waits, sessions and events. It lives on the node's event loop, wraps each
+ * reports the events of waits, sessions and watches. It lives on the node's event loop, wraps each
  * of the node's turns, and has no thread, clock or socket of its own.
  *
  * <p>A leader serves a request, and a follower forwards it to the leader. Without a leader the

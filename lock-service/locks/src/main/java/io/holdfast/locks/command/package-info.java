@@ -7,7 +7,7 @@
  * limits}.
  *
  * <p>Everything here is immutable, and a command checks its fields when it is constructed. So a bad
- * request fails at the peer that received it. Once in the log, it would be applied again by every
+ * request fails before the leader proposes it. Once in the log, it would be applied again by every
  * peer, at every restart.
  *
  * <p>A new command also needs its bytes in {@code codec}, its rule in the machine, and a new

@@ -5,8 +5,9 @@
  * replicated state and the events of the log.
  *
  * <p>Only the event loop writes, and other threads read values that it has published, never the
- * state itself. So a scrape neither waits for the loop nor sees half of a command. Passes over all
- * jobs or all sessions run in slices, because a long turn would delay keep-alives and heartbeats.
+ * state itself. So a scrape neither waits for the loop nor reads a state that is changing. Passes
+ * over all jobs or all sessions run in slices, because a long turn would delay keep-alives and
+ * heartbeats.
  */
 @NullMarked
 package io.holdfast.service.metrics;
