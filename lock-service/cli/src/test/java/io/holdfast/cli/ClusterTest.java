@@ -43,7 +43,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
 /** Real peer processes, killed as crashes kill them. */
-public @Timeout(value = 5, unit = TimeUnit.MINUTES) @Tag("slow") class ClusterTest {
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
+public class ClusterTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final double PAIRS_PER_SECOND = 200;
 

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast end-sessions}: ends sessions of any client. */
-public @Command(
+@Command(
     name = "end-sessions",
     description = "End sessions of any client. Their locks go to the next waiters.",
     footer = {
@@ -31,7 +31,8 @@ public @Command(
       "Examples:",
       "  holdfast end-sessions 4711",
       "  holdfast end-sessions --principal billing"
-    }) final class EndSessionsCommand implements Callable<Integer> {
+    })
+public final class EndSessionsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private Connection connection;
   @Mixin private AuditReason reason;

@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code holdfast force-release}: takes a lock from its holder. */
-public @Command(
+@Command(
     name = "force-release",
     description = "Revoke a lock from its holders. The next waiter is granted it immediately.",
     footer = {
@@ -26,7 +26,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast force-release orders/42 --yes --reason 'worker host is down'"
-    }) final class ForceReleaseCommand extends OneCallCommand<Reply.ForceReleased> {
+    })
+public final class ForceReleaseCommand extends OneCallCommand<Reply.ForceReleased> {
   @Parameters(paramLabel = "LOCK", description = "The lock's name.")
   private String lock;
 

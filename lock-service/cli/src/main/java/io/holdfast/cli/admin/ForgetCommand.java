@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code holdfast forget}: removes the record of an idle lock. */
-public @Command(
+@Command(
     name = "forget",
     description = "Delete the record of an idle lock, including its kind and limit.",
     footer = {
@@ -25,7 +25,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast forget pools/printers"
-    }) final class ForgetCommand extends OneCallCommand<Reply.Forgotten> {
+    })
+public final class ForgetCommand extends OneCallCommand<Reply.Forgotten> {
   @Parameters(paramLabel = "LOCK", description = "The lock's name.")
   private String lock;
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast history}: who held a lock, and why each hold ended. */
-public @Command(
+@Command(
     name = "history",
     description = "List the recent holds of a lock: who had it, when, and why each hold ended.",
     footer = {
@@ -38,8 +38,9 @@ public @Command(
       "",
       "Example:",
       "  holdfast history orders/42"
-    }) @SuppressWarnings("NullAway.Init") // picocli sets the arguments
-final class HistoryCommand implements Callable<Integer> {
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the arguments
+public final class HistoryCommand implements Callable<Integer> {
   private static final String UNKNOWN = "unknown";
   private static final Map<String, String> CAUSES =
       Map.of(

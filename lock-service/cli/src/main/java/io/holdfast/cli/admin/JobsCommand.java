@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast jobs}. */
-public @Command(
+@Command(
     name = "jobs",
     description =
         "List the jobs that run once per period, with their last success, their last attempt,"
@@ -54,8 +54,9 @@ public @Command(
       "  holdfast jobs --check",
       "  holdfast jobs reports/daily --history",
       "  holdfast jobs reports/ --json"
-    }) @SuppressWarnings("NullAway.Init") // picocli sets the arguments
-final class JobsCommand implements Callable<Integer> {
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the arguments
+public final class JobsCommand implements Callable<Integer> {
   static final String NOTHING = "-";
 
   @Spec private CommandSpec spec;

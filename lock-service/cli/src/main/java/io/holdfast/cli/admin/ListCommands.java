@@ -27,7 +27,7 @@ public final class ListCommands {
   private ListCommands() {}
 
   /** {@code holdfast locks}. */
-  public @Command(
+  @Command(
       name = "locks",
       description = {
         "List locks with their latest token, holders and waiters. With a name,"
@@ -35,7 +35,7 @@ public final class ListCommands {
             + " bound)."
       },
       footer = {"", "Examples:", "  holdfast locks orders/42", "  holdfast locks orders/ --json"})
-  static final class Locks implements Callable<Integer> {
+  public static final class Locks implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private Connection connection;
 
@@ -87,11 +87,11 @@ public final class ListCommands {
   }
 
   /** {@code holdfast sessions}. */
-  public @Command(
+  @Command(
       name = "sessions",
       description = "List open sessions.",
-      footer = {"", "Example:", "  holdfast sessions"}) static final class Sessions
-      implements Callable<Integer> {
+      footer = {"", "Example:", "  holdfast sessions"})
+  public static final class Sessions implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private Connection connection;
 

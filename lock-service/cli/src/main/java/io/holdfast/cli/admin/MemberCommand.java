@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code holdfast member}: who takes part in the cluster, and who leads. */
-public @Command(
+@Command(
     name = "member",
     description = "List and change the members of the cluster, or transfer leadership.",
     synopsisSubcommandLabel = "COMMAND",
@@ -37,7 +37,8 @@ public @Command(
           + " repair a cluster.",
       "",
       "Exit codes: 0 done, 1 refused, 2 usage, 3 outcome unknown (retry), 4" + " unavailable."
-    }) final class MemberCommand {
+    })
+public final class MemberCommand {
   private MemberCommand() {}
 
   /** The commands that are answered with the members. */

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code holdfast repair-job}. */
-public @Command(
+@Command(
     name = "repair-job",
     description = "Mark a failed, missed or late period of a job as repaired by hand.",
     footer = {
@@ -31,7 +31,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast repair-job jobs/report --reason 'sent the report by hand'"
-    }) final class RepairJobCommand extends OneCallCommand<Reply.JobRepaired> {
+    })
+public final class RepairJobCommand extends OneCallCommand<Reply.JobRepaired> {
   @Parameters(paramLabel = "LOCK", description = "The name of the job's lock.")
   private String lock = "";
 

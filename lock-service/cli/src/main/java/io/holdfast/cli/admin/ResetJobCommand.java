@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code holdfast reset-job}. */
-public @Command(
+@Command(
     name = "reset-job",
     description = "Remove the record of a job's periods, so that any period can be granted again.",
     footer = {
@@ -26,7 +26,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast reset-job jobs/report --reason 'the report had wrong figures'"
-    }) final class ResetJobCommand extends OneCallCommand<Reply.JobReset> {
+    })
+public final class ResetJobCommand extends OneCallCommand<Reply.JobReset> {
   @Parameters(paramLabel = "LOCK", description = "The name of the job's lock.")
   private String lock = "";
 

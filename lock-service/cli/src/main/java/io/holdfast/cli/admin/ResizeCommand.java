@@ -10,7 +10,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code holdfast resize}: sets the limit of a semaphore. */
-public @Command(
+@Command(
     name = "resize",
     description = "Change the limit of a semaphore, even while it is in use.",
     footer = {
@@ -24,7 +24,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast resize pools/printers 8"
-    }) final class ResizeCommand extends OneCallCommand<Reply.Resized> {
+    })
+public final class ResizeCommand extends OneCallCommand<Reply.Resized> {
   @Parameters(index = "0", paramLabel = "SEMAPHORE", description = "The semaphore's name.")
   private String lock = "";
 

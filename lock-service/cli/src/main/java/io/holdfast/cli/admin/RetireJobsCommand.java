@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast retire-jobs}. */
-public @Command(
+@Command(
     name = "retire-jobs",
     description = "Remove the records of all jobs with a prefix, except those that are running.",
     footer = {
@@ -26,8 +26,9 @@ public @Command(
       "",
       "Example:",
       "  holdfast retire-jobs billing/customer- --reason 'replaced by one job'"
-    }) @SuppressWarnings("NullAway.Init") // picocli sets the arguments
-final class RetireJobsCommand implements Callable<Integer> {
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the arguments
+public final class RetireJobsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private Connection connection;
   @Mixin private AuditReason reason;

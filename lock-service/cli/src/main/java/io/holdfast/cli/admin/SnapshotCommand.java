@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast snapshot}: backups of a cluster. */
-public @Command(
+@Command(
     name = "snapshot",
     description = "Save, inspect or restore a backup of the cluster's state.",
     synopsisSubcommandLabel = "COMMAND",
@@ -57,7 +57,8 @@ public @Command(
       "docs/operations.md describes backup and restore.",
       "",
       "Exit codes: 0 done, 1 refused or damaged, 2 usage, 4 unavailable."
-    }) final class SnapshotCommand {
+    })
+public final class SnapshotCommand {
   private SnapshotCommand() {}
 
   /** {@code holdfast snapshot save}. */

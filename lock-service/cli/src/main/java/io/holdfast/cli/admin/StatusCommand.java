@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast status}. */
-public @Command(
+@Command(
     name = "status",
     description = {
       "Show each member's role, replication lag, readiness, build and feature level. One address is"
@@ -37,7 +37,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast status --endpoints localhost:7070"
-    }) final class StatusCommand implements Callable<Integer> {
+    })
+public final class StatusCommand implements Callable<Integer> {
   private static final String UNKNOWN = "?";
 
   @Spec private CommandSpec spec;

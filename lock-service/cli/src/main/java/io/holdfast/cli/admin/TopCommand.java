@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast top}: what the console shows first, in a terminal. */
-public @Command(
+@Command(
     name = "top",
     description = "Show a live view of the busiest locks, with their holders and waiters.",
     footer = {
@@ -46,7 +46,8 @@ public @Command(
       "Examples:",
       "  holdfast top",
       "  holdfast top orders/ --once"
-    }) final class TopCommand implements Callable<Integer> {
+    })
+public final class TopCommand implements Callable<Integer> {
   private static final String NOTHING = "-";
 
   /** Goes to the upper left corner and clears what is below. */

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast watch}: prints what happens to locks, one JSON object a line. */
-public @Command(
+@Command(
     name = "watch",
     description = "Print lock events, one JSON object per line, until Ctrl-C.",
     footer = {
@@ -31,7 +31,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast watch orders/"
-    }) final class WatchCommand implements Callable<Integer> {
+    })
+public final class WatchCommand implements Callable<Integer> {
   private static final String DATA = "data:";
   private static final String ID = "id:";
   private static final String GOING_AWAY = "event: goingAway";

@@ -30,7 +30,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast bench}: load, and what it costs. */
-public @Command(
+@Command(
     name = "bench",
     description = "Benchmark a cluster with acquire/release pairs and verify every grant.",
     footer = {
@@ -47,7 +47,8 @@ public @Command(
       "  holdfast bench --clients 64 --seconds 20            each client its own lock",
       "  holdfast bench --clients 16 --locks 1               all contend for one lock",
       "  holdfast bench --rate 2000 --html bench.html        latency at a given load, with a plot"
-    }) final class BenchCommand implements Callable<Integer> {
+    })
+public final class BenchCommand implements Callable<Integer> {
   private static final int CONNECTIONS_DEFAULT_MAX = 8;
   private static final int RATE_MAX = 1_000_000;
 

@@ -4,13 +4,14 @@ import picocli.CommandLine.Option;
 
 /** How a lock is held; exclusively by default. One of the options at most. */
 public final class LockMode {
-  public @Option(names = "--shared", description = "Share the lock with other shared holders.")
-  boolean shared;
+  @Option(names = "--shared", description = "Share the lock with other shared holders.")
+  public boolean shared;
 
-  public @Option(
+  @Option(
       names = "--semaphore",
       paramLabel = "LIMIT",
-      description = "Acquire one permit of a semaphore that has LIMIT permits.") int semaphoreLimit;
+      description = "Acquire one permit of a semaphore that has LIMIT permits.")
+  public int semaphoreLimit;
 
   public io.holdfast.api.LockMode chosen() {
     if (shared) {

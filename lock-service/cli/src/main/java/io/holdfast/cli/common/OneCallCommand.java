@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 
 /** A command that asks the service for one thing and prints the answer. */
 public abstract class OneCallCommand<T> implements Callable<Integer> {
-  public @Spec CommandSpec spec;
+  @Spec public CommandSpec spec;
   @Mixin private Connection connection;
 
   @Option(names = "--json", description = "Print the response as JSON.")

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast lock}: runs a command under a lock that is renewed while it runs. */
-public @Command(
+@Command(
     name = "lock",
     description = "Run a command under a lock.",
     footer = {
@@ -82,7 +82,8 @@ public @Command(
       "Examples:",
       "  holdfast lock jobs/migrate --wait 1m -- ./migrate.sh --full",
       "  holdfast lock jobs/nightly --every 1d --zone Europe/Berlin --offset 3h -- ./nightly.sh"
-    }) final class LockCommand implements Callable<Integer> {
+    })
+public final class LockCommand implements Callable<Integer> {
   private static final Duration KEEP_MAX = Duration.ofMillis(Limits.KEEP_MILLIS_MAX);
 
   @Spec private CommandSpec spec;

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
  * {@code holdfast once}: {@code holdfast lock} with a period, and with the defaults that cron
  * needs.
  */
-public @Command(
+@Command(
     name = "once",
     description = "Run a scheduled job once per period, on one of several hosts.",
     footer = {
@@ -58,8 +58,9 @@ public @Command(
       "Examples:",
       "  holdfast once jobs/report --cron '0 3 * * 1-5' --zone UTC -- ./report.sh",
       "  holdfast once jobs/sync --every 1h --retry-delay 5m -- ./sync.sh"
-    }) @SuppressWarnings("NullAway.Init") // picocli sets the arguments
-final class OnceCommand implements Callable<Integer> {
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the arguments
+public final class OnceCommand implements Callable<Integer> {
   private static final Duration DEFAULT_WAIT_MAX = Duration.ofDays(1);
 
   @Spec private CommandSpec spec;

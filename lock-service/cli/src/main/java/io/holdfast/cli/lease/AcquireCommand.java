@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast acquire}: takes a lock and leaves it held when the command ends. */
-public @Command(
+@Command(
     name = "acquire",
     description = "Acquire a lock and exit without releasing it. Use 'holdfast renew' to keep it.",
     footer = {
@@ -48,7 +48,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast acquire orders/42 --ttl 30s --wait 5s"
-    }) final class AcquireCommand implements Callable<Integer> {
+    })
+public final class AcquireCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private Connection connection;
 

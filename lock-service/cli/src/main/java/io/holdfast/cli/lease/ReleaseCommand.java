@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code holdfast release}: gives a hold back. */
-public @Command(
+@Command(
     name = "release",
     description = "Release a lock that was acquired with 'holdfast acquire'.",
     footer = {
@@ -20,7 +20,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast release orders/42 --session 17 --token 8"
-    }) final class ReleaseCommand extends OneCallCommand<Reply.Released> {
+    })
+public final class ReleaseCommand extends OneCallCommand<Reply.Released> {
   @Parameters(paramLabel = "LOCK", description = "The lock's name.")
   private String lock;
 

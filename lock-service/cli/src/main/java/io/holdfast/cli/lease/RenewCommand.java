@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code holdfast renew}: one keep-alive. */
-public @Command(
+@Command(
     name = "renew",
     description = "Send one keep-alive for a session, restarting its TTL.",
     footer = {
@@ -19,7 +19,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast renew --session 17"
-    }) final class RenewCommand extends OneCallCommand<Reply.KeptAlive> {
+    })
+public final class RenewCommand extends OneCallCommand<Reply.KeptAlive> {
   @Option(names = "--session", paramLabel = "ID", required = true, description = "The session.")
   private long session;
 

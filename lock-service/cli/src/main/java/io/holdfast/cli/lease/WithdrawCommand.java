@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast withdraw}: finishes the clean-up of a {@code holdfast acquire --session}. */
-public @Command(
+@Command(
     name = "withdraw",
     description = "Cancel one acquire of a session, and release the lock if it was granted.",
     footer = {
@@ -26,8 +26,9 @@ public @Command(
       "",
       "Example:",
       "  holdfast withdraw orders/42 --session 17 --request 0b8e2f6c-1d34-4c55-9a7e-3f2a6d9c8b10"
-    }) @SuppressWarnings("NullAway.Init") // picocli sets the arguments
-final class WithdrawCommand implements Callable<Integer> {
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the arguments
+public final class WithdrawCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private Connection connection;
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast demo}: what Holdfast promises, shown on real processes in a minute. */
-public @Command(
+@Command(
     name = "demo",
     description =
         "Demonstrate on three real peers that a lease survives crashes. Takes a" + " few seconds.",
@@ -38,7 +38,8 @@ public @Command(
           + " starts them again. Leaves nothing running and nothing on disk.",
       "",
       "Exit codes: 0 all steps passed, 1 a step failed (the reason is printed)."
-    }) final class DemoCommand implements Callable<Integer> {
+    })
+public final class DemoCommand implements Callable<Integer> {
   private static final String LOCK = "demo/report";
   private static final int PEERS = 3;
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast dev}: a cluster of real peer processes on this machine. */
-public @Command(
+@Command(
     name = "dev",
     description = "Run a local cluster of real peer processes until Ctrl-C.",
     footer = {
@@ -38,7 +38,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast dev --peers 3 --dir ./holdfast-data"
-    }) final class DevCommand implements Callable<Integer> {
+    })
+public final class DevCommand implements Callable<Integer> {
   private static final int PORT_MAX = 65_535;
   private static final String CLUSTER_ID = "dev";
   private static final Duration READY_PATIENCE = Duration.ofSeconds(60);

@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast pod}: the peer of a pod in a Kubernetes StatefulSet. */
-public @Command(
+@Command(
     name = "pod",
     description = {
       "Run the peer of a pod in a Kubernetes StatefulSet. Cluster membership"
@@ -51,7 +51,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast pod --name holdfast-0 --namespace default --service holdfast-peers"
-    }) final class PodCommand implements Callable<Integer> {
+    })
+public final class PodCommand implements Callable<Integer> {
   private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(2);
 
   /** The chart sets this variable, which older images ignore. */

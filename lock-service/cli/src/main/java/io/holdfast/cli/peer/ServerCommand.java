@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code holdfast server}: one peer, in the foreground, until it is told to stop. */
-public @Command(
+@Command(
     name = "server",
     description = {
       "Run one peer in the foreground until SIGTERM or Ctrl-C. SIGHUP reloads"
@@ -40,7 +40,8 @@ public @Command(
       "",
       "Example:",
       "  holdfast server --config peer-1.properties --set log.format=json"
-    }) final class ServerCommand implements Callable<Integer> {
+    })
+public final class ServerCommand implements Callable<Integer> {
   private static final long READY_POLL_MILLIS = 50;
 
   @Option(

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-public @Tag("slow") class StreamTest {
+@Tag("slow")
+public class StreamTest {
   @Test
   void answersComeWithTheIdsOfTheirRequestsAndEventsInBetween() throws Exception {
     try (GatewayHarness harness = GatewayHarness.open();
