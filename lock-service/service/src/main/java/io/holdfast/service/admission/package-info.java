@@ -1,9 +1,10 @@
 /**
  * Whether this peer takes a request, when it is its turn, and how long it may wait. Start with
  * {@link io.holdfast.service.admission.Admission}, which refuses requests while the peer is full,
- * cut off from the leader, degraded or stopping. {@link io.holdfast.service.admission.ClientTurns}
- * queues each client's requests before that decision, so that a flood slows only its sender, and
- * {@link io.holdfast.service.admission.PendingCalls} keeps a request after it.
+ * lagging, cut off from the leader, degraded or stopping. {@link
+ * io.holdfast.service.admission.ClientTurns} queues each client's requests before that decision, so
+ * that a flood slows only its sender, and {@link io.holdfast.service.admission.PendingCalls} keeps
+ * a request after it.
  *
  * <p>A request that was taken ends once, at the latest at its deadline. It is offered to a leader
  * again only if it certainly had no effect, and otherwise ends with an unknown outcome. A client
