@@ -31,7 +31,8 @@ public abstract class LoopClient implements ClientChannel {
   private Gatekeeper.@Nullable Credentials credentials;
   private @Nullable Principal identified;
 
-  public LoopClient(Outbox outbox, UnreadBytes unread, PeerPort peer) {
+  @SuppressWarnings("this-escape") // The callback runs only after a write to this client.
+  protected LoopClient(Outbox outbox, UnreadBytes unread, PeerPort peer) {
     this.outbox = outbox;
     this.unread = unread;
     this.peer = peer;
