@@ -10,7 +10,6 @@ import io.holdfast.chaos.sim.clients.ServiceProbe;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
-import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.RaftCore;
@@ -43,12 +42,6 @@ final class Liveness {
 
   /** A peer that gets on gets this many times more. */
   private static final int SETTLE_STEPS_MAX = 12;
-
-  /** The smallest window commits this many entries in about a second. */
-  private static final int BACKLOG_ENTRIES_MIN = 32;
-
-  /** Five minutes, in which the smallest window commits the retries of a minute of faults. */
-  private static final int BACKLOG_STEPS_MAX = 60;
 
   /** Within this time a client notices that its peer is useless, and finds another one. */
   private static final long WATCH_MILLIS_MAX = 20_000;
@@ -102,7 +95,6 @@ final class Liveness {
                 restMillisMax,
                 () -> clients.busy().isEmpty(),
                 () -> "clients are still busy: " + clients.busy())
-            && commitsBacklog(core)
             && time.await(
                 "abandoned",
                 restMillisMax,
@@ -223,31 +215,6 @@ final class Liveness {
    */
   private void passWhileCatchingUp(Set<ServicePeer> core, BooleanSupplier done) {
     isMetDuring(() -> growth(() -> leastApplied(core)), SETTLE_STEPS_MAX - 1, done);
-  }
-
-  /**
-   * The ballast repeats its requests faster than a small window commits them. They pile up in the
-   * log and in the queues of the peers, and every release, expiry and probe comes after them.
-   */
-  private boolean commitsBacklog(Set<ServicePeer> core) {
-    if (plan.faults().contains(Fault.LARGE_STATE) && uncommitted(core) >= BACKLOG_ENTRIES_MIN) {
-      world.coverage().exempt("liveness: the deadlines start after a backlog");
-      isMetDuring(
-          () -> growth(this::committed),
-          BACKLOG_STEPS_MAX,
-          () ->
-              uncommitted(core) < BACKLOG_ENTRIES_MIN
-                  && running(core).allMatch(peer -> peer.service().isDrained()));
-    }
-    return world.violation().isEmpty();
-  }
-
-  private long uncommitted(Set<ServicePeer> core) {
-    return running(core)
-        .filter(peer -> peer.core().role() == Role.LEADER)
-        .mapToLong(peer -> peer.core().lastEntry().index() - committed())
-        .max()
-        .orElse(0);
   }
 
   private Stream<ServicePeer> running(Set<ServicePeer> core) {

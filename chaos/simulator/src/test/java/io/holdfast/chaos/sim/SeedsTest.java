@@ -84,15 +84,11 @@ class SeedsTest {
         .containsKey("progress: bounded acquire delayed by a full window");
   }
 
-  /** The leader commits one entry per round trip, and is 1,900 entries behind after the faults. */
+  /** The leader commits one entry per round trip, and the ballast writes faster than that. */
   @Test
   @Tag("slow")
-  void aReleaseWaitsBehindTheBacklogOfASmallWindow() {
-    SimOutcome outcome = SimRun.run(20_124, SimOptions.DRAWN);
-
-    assertClean(outcome);
-    assertThat(outcome.coverage().exemptions())
-        .containsKey("liveness: the deadlines start after a backlog");
+  void theBacklogOfASmallWindowNeedsNoExtraTime() {
+    assertClean(SimRun.run(20_124, SimOptions.DRAWN));
   }
 
   /** An acquire fails on refused credentials while it is queued, and its thread asks again. */
