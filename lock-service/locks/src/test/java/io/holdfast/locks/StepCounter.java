@@ -36,10 +36,11 @@ final class StepCounter {
   long list(int max) {
     Steps.count = 0;
     try {
-      machine
+      Object locks = machine.getClass().getMethod("locks").invoke(machine);
+      locks
           .getClass()
-          .getMethod("locks", String.class, String.class, int.class)
-          .invoke(machine, "", "", max);
+          .getMethod("list", String.class, String.class, int.class)
+          .invoke(locks, "", "", max);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
