@@ -217,10 +217,6 @@ final class Liveness {
     isMetDuring(() -> growth(() -> leastApplied(core)), SETTLE_STEPS_MAX - 1, done);
   }
 
-  private Stream<ServicePeer> running(Set<ServicePeer> core) {
-    return cluster.members(core).stream().filter(ServicePeer::isUp);
-  }
-
   private boolean settles(Set<ServicePeer> core) {
     passWhileCatchingUp(core, () -> agree(core));
     return time.await(
