@@ -34,6 +34,7 @@ const deposit: express.RequestHandler<{ id: string }> = async ({ params: { id } 
     await client.withLock(`accounts/${id}`, options, (lease) => addOne(id, lease.token));
     response.sendStatus(200);
   } catch (error) {
+    if (error instanceof UnavailableError) console.warn(error.message);
     if (error instanceof BusyError || error instanceof UnavailableError) response.sendStatus(503);
     else if (error !== gone.signal.reason) throw error;
   }
