@@ -28,6 +28,12 @@ class LinksSeedsTest {
     assertEveryKindOfRun(coverage);
   }
 
+  /** Each follower forwards 60 kB at 33 kbit/s, and no other request reaches the leader. */
+  @Test
+  void aLeaderThatReceivesOnlyFragmentsIsReplaced() {
+    assertThat(SimAttack.LINKS.run(647, SimOptions.DRAWN).violation()).isNull();
+  }
+
   @Test
   @Tag("nightly")
   void noSeedFindsAnything() {

@@ -306,6 +306,7 @@ final class LeaderRole {
     }
     PeerTracker tracker = known.store() == from.store() ? known : anotherStore(from);
     levels.announced(tracker, from.featureLevel());
+    tracker.replied(state.now());
     if (message instanceof AppendEntriesReply reply) {
       heard(tracker, reply.round());
       onAppendEntriesReply(tracker, reply);
@@ -487,12 +488,14 @@ final class LeaderRole {
 
   /** Since when a quorum, this peer included, was last heard. */
   long quorumHeardNanos() {
+    return state.now() - quorumAgeNanos(PeerTracker::lastHeardNanos);
+  }
+
+  private long quorumAgeNanos(ToLongFunction<PeerTracker> time) {
     // Counted back from now, because times may be negative and the quorum needs the smallest ages.
-    long age =
-        -Quorum.reachedBy(
-            state.configuration(),
-            peer -> valueOf(peer, it -> it.lastHeardNanos() - state.now(), 0, Long.MIN_VALUE / 2));
-    return state.now() - age;
+    return -Quorum.reachedBy(
+        state.configuration(),
+        peer -> valueOf(peer, it -> time.applyAsLong(it) - state.now(), 0, Long.MIN_VALUE / 2));
   }
 
   void tick() {
@@ -522,10 +525,15 @@ final class LeaderRole {
     }
   }
 
-  /** Followers cannot see that a round stalls, but their {@link StallWatch} times an entry. */
+  /**
+   * Followers cannot see that a round stalls, but their {@link StallWatch} times an entry. If only
+   * fragments arrive from them, the requests that would begin a round are stuck there too.
+   */
   private void exposeStalledRound() {
     long last = state.log().lastIndex();
-    if (reads.unconfirmedNanos(state.now()) >= state.timing.electionTimeoutMaxNanos()
+    long waitedNanos =
+        Math.max(reads.unconfirmedNanos(state.now()), quorumAgeNanos(PeerTracker::repliedNanos));
+    if (waitedNanos >= state.timing.electionTimeoutMaxNanos()
         && last == state.commitIndex()
         && transfer.target() == null) {
       state.append(Entry.noOp(new EntryId(state.currentTerm(), last + 1)));

@@ -74,6 +74,7 @@ public final class PeerTracker {
   private long sentAllNanos;
   private long askedNanos;
   private long fragmentNanos;
+  private long repliedNanos;
 
   /**
    * @param store with which the peer speaks, as far as is known
@@ -88,6 +89,7 @@ public final class PeerTracker {
     this.lastHeardNanos = nowNanos;
     this.askedNanos = nowNanos;
     this.fragmentNanos = nowNanos;
+    this.repliedNanos = nowNanos;
     this.repeatNotBeforeNanos = nowNanos;
     this.limits = limits;
     this.inflights = new SendWindow(limits.inflightBytesMax(), limits.electionTimeoutNanos());
@@ -345,6 +347,15 @@ public final class PeerTracker {
     lastHeardNanos = nowNanos;
     answered = true;
     disconnected = false;
+  }
+
+  /** A whole reply has arrived. A peer is also heard while only fragments do. */
+  public void replied(long nowNanos) {
+    repliedNanos = nowNanos;
+  }
+
+  public long repliedNanos() {
+    return repliedNanos;
   }
 
   /** The peer closed its connection. */
