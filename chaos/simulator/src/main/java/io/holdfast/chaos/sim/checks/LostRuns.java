@@ -47,7 +47,10 @@ final class LostRuns {
   void judge(JobStart start, Stake hold, Entry end) {
     boolean closed = end.command() instanceof Command.CloseSession && start.host.isClosed();
     boolean worked = start.hold == hold;
-    if (hasCause(start, hold)) {
+    // A client that closes sends its release only once, so refused credentials lose the outcome.
+    boolean refused =
+        closed && start.wasRefusedAccess() && causes.explain(start.host, hold.beganNanos);
+    if (hasCause(start, hold) || refused) {
       world.coverage().exempt("period: attempt lost by a fault or an administrator");
     } else if (closed && worked && start.reported == null) {
       world.coverage().mark("period: client closed during the work");
