@@ -35,6 +35,10 @@ final class LostRuns {
             && causes.explain(start.host, sessions.renewedNanos(session)));
   }
 
+  boolean mayBeRefused(JobStart start, Stake hold) {
+    return start.wasRefusedAccess() && causes.explain(start.host, hold.beganNanos);
+  }
+
   private boolean wasKeptFromEnding(JobStart start, Stake hold) {
     long maximumNanos = TimeUnit.MILLISECONDS.toNanos(hold.asked.holdMillis());
     return maximumNanos > 0
@@ -48,9 +52,7 @@ final class LostRuns {
     boolean closed = end.command() instanceof Command.CloseSession && start.host.isClosed();
     boolean worked = start.hold == hold;
     // A client that closes sends its release only once, so refused credentials lose the outcome.
-    boolean refused =
-        closed && start.wasRefusedAccess() && causes.explain(start.host, hold.beganNanos);
-    if (hasCause(start, hold) || refused) {
+    if (hasCause(start, hold) || (closed && mayBeRefused(start, hold))) {
       world.coverage().exempt("period: attempt lost by a fault or an administrator");
     } else if (closed && worked && start.reported == null) {
       world.coverage().mark("period: client closed during the work");

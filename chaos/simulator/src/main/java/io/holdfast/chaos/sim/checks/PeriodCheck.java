@@ -248,7 +248,7 @@ public final class PeriodCheck {
 
   private boolean mayBeLost(JobStart start, Stake hold) {
     return start.mayHaveReachedMaximum(hold)
-        || mayBeRefused(start, hold)
+        || losses.mayBeRefused(start, hold)
         || ((hold.end != null || mayGiveUp(start, hold)) && losses.hasCause(start, hold));
   }
 
@@ -258,7 +258,7 @@ public final class PeriodCheck {
   private boolean mayBeUnknown(JobStart start, Stake hold, Throwable failure) {
     return start.host.isClosed()
         || lostItsResponse(failure)
-        || mayBeRefused(start, hold)
+        || losses.mayBeRefused(start, hold)
         || (mayGiveUp(start, hold) && losses.hasCause(start, hold));
   }
 
@@ -269,10 +269,6 @@ public final class PeriodCheck {
         && failure instanceof HoldfastException unknown
         && unknown.field().orElse("").equals("requestId")
         && unknown.value().isPresent();
-  }
-
-  private boolean mayBeRefused(JobStart start, Stake hold) {
-    return start.wasRefusedAccess() && causes.explain(start.host, hold.beganNanos);
   }
 
   /** Besides a refusal, only the end of the session ends the retries of a success. */
