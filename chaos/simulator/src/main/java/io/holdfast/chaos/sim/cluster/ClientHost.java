@@ -371,6 +371,7 @@ public final class ClientHost implements ClientRuntime, Connector {
     private final long dueNanos;
     private final Runnable task;
     private EventQueue.Planned planned;
+    private boolean cancelled;
 
     private Timer(long dueNanos, Runnable task) {
       this.dueNanos = dueNanos;
@@ -384,7 +385,7 @@ public final class ClientHost implements ClientRuntime, Connector {
 
     private void fire() {
       if (nanoTime() >= dueNanos) {
-        execute(task);
+        execute(this::run);
       } else if (stoppedClockNanos == null) {
         planned = plan();
       } else {
@@ -392,8 +393,16 @@ public final class ClientHost implements ClientRuntime, Connector {
       }
     }
 
+    /** An earlier task may cancel a timer that is already due, as after a pause. */
+    private void run() {
+      if (!cancelled) {
+        task.run();
+      }
+    }
+
     @Override
     public void cancel() {
+      cancelled = true;
       planned.cancel();
       asleep.remove(this);
     }
