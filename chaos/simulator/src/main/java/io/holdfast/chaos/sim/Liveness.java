@@ -27,6 +27,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -136,12 +137,14 @@ final class Liveness {
 
   /**
    * A leader is ready once a majority has its log. After a long outage that can take longer than
-   * the election, so an elected leader gets more time while the last peer stores or applies more.
+   * the election, so an elected leader gets more time while the last peer stores or applies more,
+   * or the middle one stores more: after a restore, the last one may wait for the first commit.
    */
   private boolean getsReadyLeader(Set<ServicePeer> core) {
     Supplier<BooleanSupplier> progress =
         () -> {
-          BooleanSupplier catchesUp = growth(() -> shortestLog(core), () -> leastApplied(core));
+          BooleanSupplier catchesUp =
+              growth(() -> shortestLog(core), () -> medianLog(core), () -> leastApplied(core));
           // A leader whose log demotes it commits that, and hands over before it is ready.
           BooleanSupplier commits = growth(this::committed);
           return () -> catchesUp.getAsBoolean() && (commits.getAsBoolean() || hasElected(core));
@@ -242,19 +245,26 @@ final class Liveness {
   }
 
   private long leastApplied(Set<ServicePeer> core) {
-    return least(core, RaftCore::appliedIndex);
+    return indexes(core, RaftCore::appliedIndex).min().orElse(0);
+  }
+
+  private long shortestLog(Set<ServicePeer> core) {
+    return logs(core).min().orElse(0);
+  }
+
+  private long medianLog(Set<ServicePeer> core) {
+    long[] sorted = logs(core).sorted().toArray();
+    return sorted.length == 0 ? 0 : sorted[(sorted.length - 1) / 2];
   }
 
   /** Less one entry for each term, so that elections alone are no progress. */
-  private long shortestLog(Set<ServicePeer> core) {
-    return least(core, node -> node.lastEntry().index() - node.currentTerm());
+  private LongStream logs(Set<ServicePeer> core) {
+    return indexes(core, node -> node.lastEntry().index() - node.currentTerm());
   }
 
-  private long least(Set<ServicePeer> core, ToLongFunction<RaftCore> index) {
+  private LongStream indexes(Set<ServicePeer> core, ToLongFunction<RaftCore> index) {
     return cluster.members(core).stream()
-        .mapToLong(peer -> peer.isUp() ? index.applyAsLong(peer.core()) : 0)
-        .min()
-        .orElse(0);
+        .mapToLong(peer -> peer.isUp() ? index.applyAsLong(peer.core()) : 0);
   }
 
   /** Tells a fault of the product from a schedule that destroyed more than a cluster survives. */

@@ -91,6 +91,17 @@ class SeedsTest {
     assertClean(SimRun.run(20_124, SimOptions.DRAWN));
   }
 
+  /** One restored peer waits for the first commit, while another fetches the log slowly. */
+  @Test
+  @Tag("slow")
+  void aMajorityThatCatchesUpGetsMoreTime() {
+    SimOutcome outcome = SimRun.run(501_054, SimOptions.DRAWN);
+
+    assertClean(outcome);
+    assertThat(outcome.coverage().exemptions())
+        .containsKey("liveness: peers that make progress get 5 s more");
+  }
+
   /** An acquire fails on refused credentials while it is queued, and its thread asks again. */
   @Test
   @Tag("slow")
