@@ -65,7 +65,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeGroupIds>io.holdfast,org.slf4j</excludeGroupIds>
+              <excludeGroupIds>${project.groupId},org.slf4j</excludeGroupIds>
               <includes>*LICENSE*,about.html,META-INF/*LICENSE*,META-INF/NOTICE*</includes>
               <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
               <stripVersion>true</stripVersion>
