@@ -12,6 +12,13 @@
   <name>Holdfast :: rivals :: PostgreSQL</name>
 
   <dependencies>
+    <!-- Without the parent's exclusions, because the test starts servers as a worker does. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-bench</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>

@@ -67,6 +67,7 @@ class PartsTest {
             && (selectors().isEmpty() || selectors().stream().anyMatch(test::isNamedBy));
       }
       return (isInModules && command.startsWith("slow_tests"))
+          || command.endsWith("rival_test " + test.project() + " " + test.type())
           || command.contains("-f " + test.project() + " test")
           || (examples.contains(test.project()) && command.contains(EXAMPLES + "check"));
     }

@@ -29,11 +29,17 @@ final class LeaseTable implements Postgres.Recipe {
   private static final String REGISTER =
       "INSERT INTO leases (name) VALUES (?) ON CONFLICT DO NOTHING";
 
-  /** Not an upsert, which would lock the row and wait for a commit even if the lease is taken. */
-  private static final String ACQUIRE =
+  /**
+   * An upsert would lock the row even if the lease is taken. A plain UPDATE would wait for an
+   * uncommitted acquire, and then lock its row and so delay its release. The subquery returns the
+   * name, because the ctid of a row that was just released can be invisible to this statement.
+   */
+  static final String ACQUIRE =
       """
       UPDATE leases SET owner = ?, token = token + 1, expires_at = now() + interval '15 seconds'
-      WHERE name = ? AND (owner IS NULL OR expires_at < now())
+      WHERE name = (
+        SELECT name FROM leases WHERE name = ? AND (owner IS NULL OR expires_at < now())
+        FOR NO KEY UPDATE SKIP LOCKED)
       RETURNING token""";
 
   private static final String RELEASE =
