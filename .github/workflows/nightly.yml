@@ -91,6 +91,7 @@ jobs:
     timeout-minutes: 60
     strategy:
       fail-fast: false
+      # Without nightly-packets, which needs Debian's package user-mode-linux. Ubuntu lacks it.
       matrix:
         part:
           - nightly-tutorials
@@ -105,7 +106,6 @@ jobs:
           - nightly-plain-defects
           - nightly-no-defect
           - nightly-faults
-          - nightly-packets
           - nightly-kit-calls
           - nightly-scenes
           - nightly-failover

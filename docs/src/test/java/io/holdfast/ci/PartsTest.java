@@ -33,7 +33,8 @@ class PartsTest {
   private static List<Declared> tests;
   private static List<String> examples;
 
-  private record Part(String name, int seconds, List<String> modules, String command) {
+  private record Part(
+      String name, String needs, int seconds, List<String> modules, String command) {
     static Part parse(String line) {
       String[] row = line.split(" *\\| *", -1);
       assertThat(row).as(line).hasSize(7);
@@ -41,7 +42,8 @@ class PartsTest {
       assertThat(row[2])
           .as("the needs of %s", row[0])
           .isIn("jdk", "all", "uml", "proxies", "links", "record");
-      return new Part(row[0], Integer.parseInt(row[3]), List.of(row[5].split(" ", -1)), row[6]);
+      return new Part(
+          row[0], row[2], Integer.parseInt(row[3]), List.of(row[5].split(" ", -1)), row[6]);
     }
 
     boolean isNightly() {
@@ -184,13 +186,16 @@ class PartsTest {
         .isEqualTo(parts.stream().filter(it -> !it.isOrdinary()).map(Part::name).toList());
   }
 
+  /** The runners have Ubuntu, which has no package of User-mode Linux. */
   @Test
   void theWorkflowsCallEveryPartByName() throws IOException {
     List<String> called = calledBy("ci.yml");
     assertThat(called)
         .containsAll(parts.stream().filter(Part::isOrdinary).map(Part::name).toList());
     called.addAll(calledBy("nightly.yml"));
-    assertThat(called).containsExactlyInAnyOrderElementsOf(parts.stream().map(Part::name).toList());
+    assertThat(called)
+        .containsExactlyInAnyOrderElementsOf(
+            parts.stream().filter(it -> !it.needs().equals("uml")).map(Part::name).toList());
   }
 
   /**
