@@ -33,8 +33,8 @@ import picocli.CommandLine.Spec;
           + " forced. What an older peer does not report is shown as unknown.",
       "",
       "The history comes from one peer's memory, which all locks share, and the last line says how far"
-          + " back that reaches. For older losses, see the audit trail and 'Two processes worked at"
-          + " once' in docs/troubleshooting.md. Requires the read permission on the lock.",
+          + " back that reaches. For older losses, see the audit trail and 'Why a lease was"
+          + " lost' in docs/troubleshooting.md. Requires the read permission on the lock.",
       "",
       "Example:",
       "  holdfast history orders/42"
