@@ -6,7 +6,7 @@
   Worker.prototype.postMessage = function (message) {
     const { data } = message;
     const query = typeof data === "string" && data.replace(/(^|\s)--+/g, "$1").replace(/@(\w+)/g, "$1 $1^10");
-    post.call(this, query ? { ...message, data: query } : message);
+    post.call(this, query === false ? message : { ...message, data: query });
   };
 }
 
