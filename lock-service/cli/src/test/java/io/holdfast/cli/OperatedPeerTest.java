@@ -132,6 +132,9 @@ class OperatedPeerTest {
     Path file = folder.resolve("holdfast.properties");
     Files.writeString(file, plan.configurationOf(plan.peer(1)));
     line.addAll(List.of(RunningJava.program(), "-XX:TieredStopAtLevel=1"));
+    // As the launcher does. Java 24 and later would block on a warning if the pipe is full.
+    line.add("--enable-native-access=ALL-UNNAMED");
+    line.add("-Dsun.misc.unsafe.memory.access=allow");
     line.addAll(RunningJava.classOptions());
     line.addAll(List.of(Main.class.getName(), "server", "--config=" + file, "--stop-with-parent"));
     ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
