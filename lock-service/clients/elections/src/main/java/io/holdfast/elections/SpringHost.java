@@ -14,7 +14,7 @@ public class SpringHost {
   public static void main(String[] arguments) {
     System.setOut(System.err);
     ConfigurableApplicationContext context =
-        SpringApplication.run(SpringHost.class, "--holdfast.supervised-elections=true");
+        SpringApplication.run(SpringHost.class);
     HoldfastElections elections = context.getBean(HoldfastElections.class);
     Tasks.obey(
         () -> elections.leadership("consumer").ifPresent(Leadership::resign), context::close);

@@ -43,12 +43,12 @@ final class KotlinWork {
       }
 
       open class SuspendingJob {
-        @Scheduled(cron = "0 0 3 * * *") @HoldfastLock("job", oncePerPeriod = true)
+        @Scheduled(cron = "0 0 3 * * *", zone = "UTC") @HoldfastLock("job", oncePerPeriod = true)
         open suspend fun report() { withContext(Dispatchers.IO) {} }
       }
 
       open class FlowJob {
-        @Scheduled(cron = "0 0 3 * * *") @HoldfastLock("job", oncePerPeriod = true)
+        @Scheduled(cron = "0 0 3 * * *", zone = "UTC") @HoldfastLock("job", oncePerPeriod = true)
         open fun report(): Flow<Int> = flow { emit(1) }.flowOn(Dispatchers.IO)
       }
       """;

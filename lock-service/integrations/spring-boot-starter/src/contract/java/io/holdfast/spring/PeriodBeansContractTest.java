@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.CurrentLease;
@@ -123,21 +124,31 @@ class PeriodBeansContractTest extends PeriodFixture {
   }
 
   @Test
-  void twoBeansThatInheritOneJobAreWarnedOfByName() {
-    start(Sales.class, Stock.class);
-
-    assertThat(warnings()).singleElement().asString().contains("shares the periods of 'job'", "Sales'", "Stock'");
+  void twoBeansThatInheritOneJobAreRefusedByName() {
+    assertThatThrownBy(() -> start(Sales.class, Stock.class))
+        .hasMessageContainingAll("shares the periods of 'job'", "Sales'", "Stock'");
   }
 
   @Test
-  void furtherInstancesOfAPrototypeAreWarnedOfOnce() {
+  void aFurtherInstanceOfAPrototypeIsRefused() {
     Instance instance = start(Tenant.class);
     instance.context().getBean(Tenant.class);
-    assertThat(warnings()).isEmpty();
-    instance.context().getBean(Tenant.class);
-    instance.context().getBean(Tenant.class);
 
-    assertThat(warnings()).singleElement().asString().contains("another instance");
-    assertThat(log).filteredOn(line -> line.contains("runs once per period at")).hasSize(1);
+    assertThatThrownBy(() -> instance.context().getBean(Tenant.class)).hasMessageContaining("another instance");
+  }
+
+  @Test
+  void aLockThatARefreshedJobHasLeftIsFreeForAnother() {
+    Instance instance = start(Refreshed.class, RefreshScope.class, Tenant.class);
+    instance.context().getBean(Refreshed.class).use();
+    set(instance, Map.of("lock", "other"));
+    instance.context().getBean(RefreshScope.class).refresh();
+    instance.context().getBean(Refreshed.class).use();
+    instance.context().getEnvironment().getPropertySources().remove("changed");
+    instance.context().getBean(Tenant.class);
+    instance.scheduler().tick();
+    instance.scheduler().tick();
+
+    assertThat(runs.all).containsExactly(FIRST + " #1", FIRST + " #1");
   }
 }

@@ -92,7 +92,7 @@ abstract class PeriodFixture {
     context
         .getEnvironment()
         .getPropertySources()
-        .addFirst(new MapPropertySource("test", Map.of("cron", cron, "holdfast.strict", true)));
+        .addFirst(new MapPropertySource("test", Map.of("cron", cron, "zone", zone.equals(ZoneOffset.UTC) ? "UTC" : zone.getId())));
     context.register(HoldfastGuards.class, Scheduling.class);
     context.register(beans);
     context.registerBean(HoldfastClient.class, clients);

@@ -57,7 +57,7 @@ class PeriodOutcomesContractTest extends PeriodFixture {
   }
 
   static class Standby extends Job {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true, waitFor = "1h")
     public void report() {
       runs.run();
@@ -65,7 +65,7 @@ class PeriodOutcomesContractTest extends PeriodFixture {
   }
 
   static class TwoAttempts extends Job {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true, waitFor = "0s", maxAttempts = 2)
     public void report() {
       runs.run();
@@ -205,7 +205,7 @@ class PeriodOutcomesContractTest extends PeriodFixture {
   @EnableTransactionManagement
   static class InTransaction extends Job {
     @Transactional
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public void report() {
       runs.run();
@@ -293,7 +293,7 @@ class PeriodOutcomesContractTest extends PeriodFixture {
   @EnableAsync
   static class OfFuture extends Job {
     @Async
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public Future<?> report() {
       runs.run();
@@ -327,7 +327,7 @@ class PeriodOutcomesContractTest extends PeriodFixture {
   @EnableTransactionManagement
   static class OfMono extends Job {
     @Transactional
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public Mono<?> report() {
       runs.run();

@@ -29,7 +29,7 @@ class PeriodShutdownContractTest extends PeriodFixture {
   }
 
   static class Blocking extends Job {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true, waitFor = "1h")
     public void report() {
       runs.run();
@@ -37,7 +37,7 @@ class PeriodShutdownContractTest extends PeriodFixture {
   }
 
   static class OfCompletedFuture extends Job {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true, waitFor = "1h")
     @SuppressWarnings("FutureReturnValueIgnored") // Spring refuses a declared CompletableFuture.
     public Object report() {
@@ -47,7 +47,7 @@ class PeriodShutdownContractTest extends PeriodFixture {
   }
 
   static class OfPendingFuture extends Job {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true, waitFor = "1h")
     @SuppressWarnings("FutureReturnValueIgnored") // Spring refuses a declared CompletableFuture.
     public Object report() {
@@ -64,7 +64,7 @@ class PeriodShutdownContractTest extends PeriodFixture {
   }
 
   static class OfMono extends Job {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true, waitFor = "1h")
     public Mono<Void> report() {
       return Mono.fromRunnable(runs.work);

@@ -1,5 +1,7 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.JobRun;
+import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,7 +52,7 @@ class PeriodTicksContractTest extends PeriodFixture {
   }
 
   static class Plain extends Job {
-    @Scheduled(cron = "${cron}")
+    @Scheduled(cron = "${cron}", zone = "${zone}")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public void report() {
       runs.run();
@@ -60,7 +62,7 @@ class PeriodTicksContractTest extends PeriodFixture {
   @EnableAsync
   static class Asynchronous extends Job {
     @Async
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public void report() {
       runs.run();
@@ -68,7 +70,7 @@ class PeriodTicksContractTest extends PeriodFixture {
   }
 
   static class OfMono extends Job {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public Mono<Void> report() {
       runs.run();
@@ -77,7 +79,7 @@ class PeriodTicksContractTest extends PeriodFixture {
   }
 
   static class OfFlux extends Job {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public Flux<Integer> report() {
       runs.run();
@@ -133,25 +135,70 @@ class PeriodTicksContractTest extends PeriodFixture {
     ticksHaveTheirPeriods(Asynchronous.class, Wrapper.class);
   }
 
-  @Scope("prototype")
   static class Rival {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public void report() {}
   }
 
   @Test
-  void twoJobsWithOneLockAreWarnedOfOnce() {
-    Instance instance = start(Plain.class, Rival.class);
-    instance.context().getBean(Rival.class);
-    instance.context().getBean(Rival.class);
+  void twoJobsWithOneLockAreRefused() {
+    assertThatThrownBy(() -> start(Plain.class, Rival.class))
+        .hasMessageContainingAll("shares the periods of 'job'", "Plain", "Rival", "its own lock name");
+  }
 
-    assertThat(warnings()).singleElement().asString().contains("shares the periods of 'job'");
+  static class Disabled {
+    @Scheduled(cron = Scheduled.CRON_DISABLED)
+    @HoldfastLock(value = "job", oncePerPeriod = true)
+    public void report() {}
+
+    @Scheduled(cron = NIGHTLY)
+    @HoldfastLock("job")
+    public void withoutPeriods() {}
+  }
+
+  @Test
+  void aJobMayShareItsLockWithMethodsThatHaveNoPeriods() {
+    start(Plain.class, Disabled.class).scheduler().tick();
+
+    assertThat(runs.all).containsExactly(FIRST + " #1");
+  }
+
+  static class Zoneless {
+    @Scheduled(cron = "${cron}")
+    @HoldfastLock(value = "job", oncePerPeriod = true)
+    public void report() {}
+  }
+
+  @Test
+  void aScheduleThatRestrictsHoursOrDaysNeedsAZone() {
+    for (String cron : List.of(NIGHTLY, "@daily", "0 0 */2 * * *", "0 * * * * MON", "0 0 * L * *", "0 0 * * 1 *")) {
+      assertThatThrownBy(() -> start(START, ZoneOffset.UTC, cron, Zoneless.class))
+          .hasMessageContaining("zone = \"" + ZoneId.systemDefault() + "\"");
+    }
+    for (String cron : List.of("@hourly", "0 */5 * * * ?", "0 0 0-23 * * MON-SUN", "0 0 */1 ? * *", "-")) {
+      assertThat(start(START, ZoneOffset.UTC, cron, Zoneless.class).context().isActive()).isTrue();
+    }
+  }
+
+  static class ReturnsATask extends Job {
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
+    @HoldfastLock(value = "job", oncePerPeriod = true)
+    public Object report() {
+      runs.run();
+      return (Callable<String>) () -> "later";
+    }
+  }
+
+  @Test
+  void aResultThatIsRefusedAfterTheRunDoesNotRepeatTheJob() {
+    assertThatThrownBy(start(ReturnsATask.class).scheduler()::tick).hasStackTraceContaining("after the release");
+    awaitOutcome(FIRST, 1, JobRun.Outcome.SUCCEEDED);
   }
 
   static class Hidden extends Job implements Runnable {
     @Override
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public void run() {
       runs.run();
@@ -284,7 +331,7 @@ class PeriodTicksContractTest extends PeriodFixture {
   }
 
   static class Several extends Job {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @Scheduled(cron = "0 0 6,8 1,2,L * *", zone = "Europe/Helsinki")
     @Scheduled(cron = Scheduled.CRON_DISABLED)
     @HoldfastLock(value = "job", oncePerPeriod = true)
@@ -391,7 +438,7 @@ class PeriodTicksContractTest extends PeriodFixture {
   static class Caller {
     @Autowired Plain job;
 
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "other", oncePerPeriod = true)
     public void call() {
       job.report();
@@ -444,7 +491,7 @@ class PeriodTicksContractTest extends PeriodFixture {
   }
 
   static class Shifting extends Job {
-    @Scheduled(cron = "0 #{@counter.incrementAndGet()} 3 * * *")
+    @Scheduled(cron = "0 #{@counter.incrementAndGet()} 3 * * *", zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public void report() {
       runs.run();
@@ -471,7 +518,7 @@ class PeriodTicksContractTest extends PeriodFixture {
   static class Kept implements SchedulingConfigurer {
     private static volatile ScheduledTaskRegistrar registrar = new ScheduledTaskRegistrar();
 
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", keepFor = "10m")
     public void report() {}
 
@@ -492,7 +539,7 @@ class PeriodTicksContractTest extends PeriodFixture {
   }
 
   static class Rate {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @Scheduled(fixedRateString = "12s")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public void report() {}
@@ -510,13 +557,13 @@ class PeriodTicksContractTest extends PeriodFixture {
   }
 
   static class AlsoKept {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true, keepFor = "1s")
     public void report() {}
   }
 
   static class Unobserved {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true, releaseOnReturn = true)
     public void report() {}
   }

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -41,7 +40,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The warnings of lost updates, with Hibernate and under {@code holdfast.strict}. */
+/** The warnings of lost updates, with Hibernate. */
 @Tag("slow")
 class UpdateTrapsContractTest {
   private static final String STALE = "persistence context had entities";
@@ -93,7 +92,6 @@ class UpdateTrapsContractTest {
   }
 
   UpdateTrapsContractTest() {
-    TestPropertyValues.of("holdfast.strict=true").applyTo(context);
     context.register(HoldfastGuards.class, Transactions.class, Bank.class);
     context.registerBean(HoldfastClient.class, () -> client);
     context.registerBean(JpaTransactionManager.class, () -> new JpaTransactionManager(FACTORY), bean -> bean.setPrimary(true));

@@ -4,7 +4,6 @@ import io.holdfast.client.Leadership;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LossReason;
 import io.holdfast.client.TermWork;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +15,6 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /** An application's work in one term: the listeners of both events, and its guarded calls. */
 final class AnnouncedTerm implements TermWork {
-  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
-
   /**
    * What the terms of an application share.
    *
@@ -28,9 +25,7 @@ final class AnnouncedTerm implements TermWork {
       Announcer announcer,
       RunningCalls calls,
       CompletableFuture<?> started,
-      BooleanSupplier running,
-      boolean supervised,
-      boolean resignsAtOnce) {}
+      BooleanSupplier running) {}
 
   private final Application application;
   private final String election;
@@ -42,7 +37,6 @@ final class AnnouncedTerm implements TermWork {
 
   private volatile boolean over;
   private volatile boolean cancelled;
-  private volatile boolean endAnnounced;
 
   AnnouncedTerm(Application application, Leadership leadership, Runnable stopped) {
     this.application = application;
@@ -57,7 +51,7 @@ final class AnnouncedTerm implements TermWork {
     return leadership;
   }
 
-  /** Whether new calls may start. An unsupervised leadership lasts until its work has stopped. */
+  /** Whether new calls may start. */
   boolean isCurrent() {
     return !over && leadership.isLeader();
   }
@@ -85,78 +79,33 @@ final class AnnouncedTerm implements TermWork {
         application
             .announcer()
             .publish(new LeadershipGrantedEvent(election, leadership), () -> !cancelled);
-    if (isSupervised() ? leadership.isLeader() : !endAnnounced) {
+    if (leadership.isLeader()) {
       application.calls().remove(this);
     } // Otherwise a shutdown goes on waiting, for the listeners of the end.
-    if (succeeded || !isCurrent()) {
-      return;
-    }
-    if (application.supervised()) {
+    if (!succeeded && isCurrent()) {
       throw new IllegalStateException(
           "a listener of the LeadershipGrantedEvent threw an exception");
     }
-    logRemedy("keeps leading election '%s' although a listener of the grant has failed");
-  }
-
-  /** This instance has been elected again. */
-  void superseded() {
-    if (holds.keySet().stream().anyMatch(Hold::isInUse)) {
-      logRemedy("leads election '%s' again while a @LeaderOnly call of its last term still runs");
-    }
-  }
-
-  private void logRemedy(String state) {
-    LOG.log(
-        Level.ERROR,
-        "this instance "
-            + state.formatted(election)
-            + "; set holdfast.supervised-elections=true to leave the work to another instance");
-  }
-
-  @Override
-  public boolean isSupervised() {
-    return application.supervised();
-  }
-
-  @Override
-  public boolean resignsAtOnce() {
-    return application.resignsAtOnce();
-  }
-
-  @Override
-  public String slowStopAdvice() {
-    return resignsAtOnce()
-        ? ""
-        : "With holdfast.resign-at-once=true, resign() releases the lock without waiting for the"
-            + " listeners, whose work can then overlap with the next leader's";
   }
 
   @Override
   public void cancel(LossReason reason) {
     cancelled = true;
-    if (!isSupervised()) { // The listener of the grant may be waiting for this event.
-      announceEnd(reason);
-    }
   }
 
   @Override
   public CompletionStage<?> stop(LossReason reason) {
     application.calls().add(this, Thread.currentThread());
-    announceEnd(reason);
-    application.calls().remove(this);
-    // At a shutdown, RunningCalls waits for the calls instead, with Spring's timeout.
-    CompletableFuture<?> calls =
-        application.supervised() && application.running().getAsBoolean()
-            ? CompletableFuture.allOf(holds.values().toArray(CompletableFuture<?>[]::new))
-            : CompletableFuture.allOf();
-    return calls.thenRun(stopped);
-  }
-
-  private void announceEnd(LossReason reason) {
     application
         .announcer()
         .publish(new LeadershipLostEvent(election, leadership.token(), reason), () -> true);
-    endAnnounced = true;
+    application.calls().remove(this);
+    // At a shutdown, RunningCalls waits for the calls instead, with Spring's timeout.
+    CompletableFuture<?> calls =
+        application.running().getAsBoolean()
+            ? CompletableFuture.allOf(holds.values().toArray(CompletableFuture<?>[]::new))
+            : CompletableFuture.allOf();
+    return calls.thenRun(stopped);
   }
 
   /** A share in the term's hold, for one call. */

@@ -3,7 +3,6 @@ package io.holdfast.spring;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.springframework.context.ApplicationContext;
@@ -33,30 +32,8 @@ record Announcer(ApplicationEventPublisher publisher) {
             LOG.log(Level.WARNING, "a listener of " + event + " threw an exception", thrown);
           }
         };
-    runBlocking(() -> deliver(publisher, event, current, logging));
+    deliver(publisher, event, current, logging);
     return succeeded.get();
-  }
-
-  /** Lets the client's pool of callback threads replace this one meanwhile. */
-  private static void runBlocking(Runnable delivery) {
-    try {
-      ForkJoinPool.managedBlock(
-          new ForkJoinPool.ManagedBlocker() {
-            @Override
-            public boolean block() {
-              delivery.run();
-              return true;
-            }
-
-            @Override
-            public boolean isReleasable() {
-              return false;
-            }
-          });
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      delivery.run();
-    }
   }
 
   /** Spring's default multicaster stops at the first exception. One of the application is kept. */

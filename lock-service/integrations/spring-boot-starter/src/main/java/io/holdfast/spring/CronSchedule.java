@@ -49,6 +49,13 @@ final class CronSchedule {
     return trigger;
   }
 
+  /** Whether it restricts hours or days, but names no zone. */
+  boolean lacksZone() {
+    String[] fields = StringUtils.tokenizeToStringArray(expression.toString(), " ");
+    return namedZone == null
+        && !expression.equals(CronExpression.parse(fields[0] + " " + fields[1] + " * * * *"));
+  }
+
   ZoneId zone(ZoneId ofScheduler) {
     return namedZone == null ? ofScheduler : namedZone;
   }

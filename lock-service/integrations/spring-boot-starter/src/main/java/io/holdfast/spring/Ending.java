@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -118,14 +117,12 @@ enum Ending {
 
   /**
    * @param async whether the method has a thread of its own, which can wait for a plain future
-   * @param risk receives why a method is guarded only until it returns
    * @param refusal makes the exception for a method that cannot be guarded
    */
   static Ending of(
       Method method,
       boolean async,
       boolean releaseOnReturn,
-      Consumer<String> risk,
       Function<String, RuntimeException> refusal) {
     boolean suspends = KotlinDetector.isSuspendingFunction(method);
     if (suspends
@@ -144,23 +141,15 @@ enum Ending {
       }
       return RETURN_ONLY;
     }
-    if (observed.isPresent()) {
-      return observed.get();
-    }
-    String problem =
-        "it returns a "
-            + result
-            + " before its work is done, and that work would run without the lock. Move the"
-            + " annotation to the method that does the work, make it a suspend function, or return"
-            + " CompletableFuture, Mono, Flux, Flow.Publisher (with reactor-core) or Kotlin's Flow"
-            + " (with kotlinx-coroutines-reactor). If it needs no lock, set releaseOnReturn";
-    boolean pending =
-        Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
-    if (suspends || (!async && (lazy || pending))) {
-      throw refusal.apply(problem);
-    }
-    risk.accept(problem);
-    return RETURN_ONLY;
+    return observed.orElseThrow(
+        () ->
+            refusal.apply(
+                "it returns a "
+                    + result
+                    + " before its work is done, and that work would run without the lock. Move the"
+                    + " annotation to the method that does the work, make it a suspend function, or return"
+                    + " CompletableFuture, Mono, Flux, Flow.Publisher (with reactor-core) or Kotlin's Flow"
+                    + " (with kotlinx-coroutines-reactor). If it needs no lock, set releaseOnReturn"));
   }
 
   /** Empty if the end of the work cannot be observed. */

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +18,9 @@ interface Guard<A extends Annotation> {
   /**
    * Reads the annotation of a method when its bean is made.
    *
-   * @param risk receives what is doubtful about the annotation, and may throw
    * @throws IllegalArgumentException if a value of the annotation is wrong
    */
-  Plan prepare(Method method, A wish, Consumer<String> risk);
+  Plan prepare(Method method, A wish);
 
   /** Admits the calls of one method. An empty result is a skip, which is logged and counted. */
   interface Plan {

@@ -76,7 +76,6 @@ public final class GuardPostProcessor<A extends Annotation>
   private final Class<A> annotation;
   private final transient Guard<A> guard;
   private final transient Supplier<RunningCalls> running;
-  private final transient Risks risks;
   private final transient HoldfastSkips skips;
   private final transient EarlyReferences early;
   private final transient Pointcut annotated;
@@ -88,14 +87,12 @@ public final class GuardPostProcessor<A extends Annotation>
   private transient @Nullable ConfigurableListableBeanFactory beans;
 
   /** What the guards of an application have in common. */
-  record Shared(
-      Supplier<RunningCalls> running, Risks risks, HoldfastSkips skips, EarlyReferences early) {}
+  record Shared(Supplier<RunningCalls> running, HoldfastSkips skips, EarlyReferences early) {}
 
   /**
    * @param order a higher one is further outside
    */
   GuardPostProcessor(Class<A> annotation, Guard<A> guard, Shared shared, int order) {
-    this.risks = shared.risks;
     this.skips = shared.skips;
     this.early = shared.early;
     this.annotation = annotation;
@@ -149,13 +146,13 @@ public final class GuardPostProcessor<A extends Annotation>
         : Map.of();
   }
 
-  /** Reports injection methods before they run. */
+  /** Refuses injection methods before they run. */
   @Override
   public boolean postProcessAfterInstantiation(Object bean, String beanName) {
     for (Method method : annotatedMethods(bean).keySet()) {
       if (INJECTION.stream().anyMatch(MergedAnnotations.from(method)::isPresent)
           || isAwareCallback(method, bean.getClass())) {
-        risks.report(
+        throw GuardedMethod.refusal(
             method,
             annotation,
             "Spring calls injection methods without the proxy, so without the lock. Move the work to an @EventListener"
@@ -177,7 +174,7 @@ public final class GuardPostProcessor<A extends Annotation>
                     && it.getName().startsWith("org.springframework."));
   }
 
-  /** Reports lifecycle methods before they run. */
+  /** Refuses lifecycle methods before they run. */
   @Override
   public Object postProcessBeforeInitialization(Object bean, String beanName) {
     if (GuardedMethod.TRANSACTIONS) {
@@ -187,12 +184,13 @@ public final class GuardPostProcessor<A extends Annotation>
       if (LIFECYCLE.stream().anyMatch(MergedAnnotations.from(method)::isPresent)
           || (method.getParameterCount() == 0
               && lifecycleNames(bean, beanName).contains(method.getName()))) {
-        risks.report(
+        throw GuardedMethod.refusal(
             method,
             annotation,
-            "Spring calls lifecycle methods without the proxy, so only the application's own calls"
-                + " take the lock. Use @EventListener with ContextRefreshedEvent or"
-                + " ContextClosedEvent, or call a guarded method of another bean");
+            "Spring calls lifecycle methods without the proxy, so without the lock. Use"
+                + " @EventListener with ContextRefreshedEvent or ContextClosedEvent, or call a"
+                + " guarded method of another bean. If only your own code should call it, rename"
+                + " it: Spring takes close() and shutdown() for destroy methods");
       }
     }
     return bean;
@@ -271,7 +269,7 @@ public final class GuardPostProcessor<A extends Annotation>
         && beans.containsBeanDefinition(TaskManagementConfigUtils.ASYNC_EXECUTION_ASPECT_BEAN_NAME)
         && method.getReturnType() == void.class
         && GuardedMethod.isAsync(method)) {
-      risks.report(
+      throw GuardedMethod.refusal(
           method,
           annotation,
           "AspectJ moves it to another thread behind the proxy, without the lock. Return a CompletableFuture");
@@ -279,12 +277,7 @@ public final class GuardPostProcessor<A extends Annotation>
     methods.put(
         method,
         new GuardedMethod(
-            method,
-            annotation,
-            () -> guard.prepare(method, wish, risk -> risks.report(method, annotation, risk)),
-            running.get(),
-            risks,
-            skips));
+            method, annotation, () -> guard.prepare(method, wish), running.get(), skips));
   }
 
   /**

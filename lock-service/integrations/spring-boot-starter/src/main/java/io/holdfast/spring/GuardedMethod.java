@@ -47,7 +47,6 @@ final class GuardedMethod {
   private final boolean openResult;
   private final Guard.Plan plan;
   private final RunningCalls running;
-  private final Risks risks;
   private final HoldfastSkips skips;
   private final boolean scheduled;
 
@@ -59,9 +58,7 @@ final class GuardedMethod {
       Class<? extends Annotation> annotation,
       Supplier<Guard.Plan> plan,
       RunningCalls running,
-      Risks risks,
       HoldfastSkips skips) {
-    this.risks = risks;
     this.skips = skips;
     this.method = method;
     this.annotation = annotation;
@@ -80,7 +77,6 @@ final class GuardedMethod {
             method,
             isAsync(method),
             this.plan.releaseOnReturn(),
-            risk -> risks.report(method, annotation, risk),
             why -> refusal(method, annotation, why));
     if (this.plan.oncePerPeriod() && ending == Ending.RETURN_ONLY) {
       throw JobSchedule.refusal(
@@ -172,11 +168,8 @@ final class GuardedMethod {
         .get(resultType);
   }
 
-  /**
-   * @throws IllegalStateException if {@code holdfast.strict} is set
-   */
-  void report(String risk) {
-    risks.report(method, annotation, risk);
+  String problem(String what) {
+    return "@%s on %s: %s".formatted(annotation.getSimpleName(), method, what);
   }
 
   boolean isReactive() {
@@ -264,8 +257,8 @@ final class GuardedMethod {
 
   IllegalStateException stillRunning() {
     return new IllegalStateException(
-        "@%s on %s: other advice repeats the call, but the earlier attempt is still running after waitFor"
-            .formatted(annotation.getSimpleName(), method));
+        problem(
+            "other advice repeats the call, but the earlier attempt is still running after waitFor"));
   }
 
   IllegalStateException refusal(String why) {

@@ -33,19 +33,14 @@ public final class HoldfastElections implements SmartLifecycle {
 
   /** Elections that are decided by a client's locks. */
   public HoldfastElections(Supplier<HoldfastClient> client, ApplicationEventPublisher publisher) {
-    this(client, publisher, new RunningCalls(Duration.ZERO), false, false);
+    this(client, publisher, new RunningCalls(Duration.ZERO));
   }
 
   HoldfastElections(
-      Supplier<HoldfastClient> client,
-      ApplicationEventPublisher publisher,
-      RunningCalls calls,
-      boolean supervised,
-      boolean resignsAtOnce) {
+      Supplier<HoldfastClient> client, ApplicationEventPublisher publisher, RunningCalls calls) {
     this.client = client;
     this.application =
-        new AnnouncedTerm.Application(
-            new Announcer(publisher), calls, started, () -> running, supervised, resignsAtOnce);
+        new AnnouncedTerm.Application(new Announcer(publisher), calls, started, () -> running);
   }
 
   /** Stands for an election, from now on or from the start of the application. */
@@ -142,7 +137,6 @@ public final class HoldfastElections implements SmartLifecycle {
       AnnouncedTerm next =
           new AnnouncedTerm(application, won, () -> winner.reopenFor(NEXT_OUTCOME_TIMEOUT));
       if (winner.equals(campaign)) {
-        Optional.ofNullable(term).ifPresent(AnnouncedTerm::superseded);
         term = next;
       }
       return next;
@@ -159,7 +153,7 @@ public final class HoldfastElections implements SmartLifecycle {
         last.close();
       }
       AnnouncedTerm ending = term;
-      if (ending != null && application.supervised()) {
+      if (ending != null) {
         // The end follows an interrupted listener of the grant, and needs the beans.
         application.calls().await(ending::equals);
       }

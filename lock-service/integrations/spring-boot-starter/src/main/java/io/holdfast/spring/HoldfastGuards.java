@@ -31,17 +31,11 @@ public class HoldfastGuards {
       ObjectProvider<HoldfastClient> client,
       ApplicationEventPublisher publisher,
       RunningCalls running,
-      ConfigurableListableBeanFactory beans,
-      Environment environment) {
+      ConfigurableListableBeanFactory beans) {
     for (String name : beans.getBeanNamesForType(HoldfastClient.class, true, false)) {
       beans.registerDependentBean(name, RunningCalls.BEAN);
     }
-    return new HoldfastElections(
-        client::getObject,
-        publisher,
-        running,
-        environment.getProperty("holdfast.supervised-elections", Boolean.class, false),
-        environment.getProperty("holdfast.resign-at-once", Boolean.class, false));
+    return new HoldfastElections(client::getObject, publisher, running);
   }
 
   @Bean(RunningCalls.BEAN)
@@ -68,9 +62,8 @@ public class HoldfastGuards {
   static GuardPostProcessor<HoldfastLock> holdfastLockGuard(
       ObjectProvider<HoldfastClient> client,
       ObjectProvider<RunningCalls> running,
-      ConfigurableBeanFactory beans,
-      Environment environment) {
-    GuardPostProcessor.Shared shared = shared(running, beans, environment);
+      ConfigurableBeanFactory beans) {
+    GuardPostProcessor.Shared shared = shared(running, beans);
     return new GuardPostProcessor<>(
         HoldfastLock.class,
         new LockGuard(
@@ -89,9 +82,8 @@ public class HoldfastGuards {
   static GuardPostProcessor<LeaderOnly> holdfastLeaderGuard(
       ObjectProvider<HoldfastElections> elections,
       ObjectProvider<RunningCalls> running,
-      ConfigurableBeanFactory beans,
-      Environment environment) {
-    GuardPostProcessor.Shared shared = shared(running, beans, environment);
+      ConfigurableBeanFactory beans) {
+    GuardPostProcessor.Shared shared = shared(running, beans);
     return new GuardPostProcessor<>(
         LeaderOnly.class,
         new LeaderGuard(elections::getObject, placeholders(beans), shared.skips()),
@@ -113,8 +105,9 @@ public class HoldfastGuards {
 
   @Bean(UpdateTraps.BEAN)
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static UpdateTraps holdfastUpdateTraps() {
-    return new UpdateTraps();
+  static UpdateTraps holdfastUpdateTraps(
+      ConfigurableListableBeanFactory beans, Environment environment) {
+    return new UpdateTraps(beans, environment);
   }
 
   @Bean(Standbys.BEAN)
@@ -124,12 +117,9 @@ public class HoldfastGuards {
   }
 
   private static GuardPostProcessor.Shared shared(
-      ObjectProvider<RunningCalls> running,
-      ConfigurableBeanFactory beans,
-      Environment environment) {
+      ObjectProvider<RunningCalls> running, ConfigurableBeanFactory beans) {
     return new GuardPostProcessor.Shared(
         running::getObject,
-        new Risks(environment.getProperty("holdfast.strict", Boolean.class, false)),
         beans.getBean("holdfastSkips", HoldfastSkips.class),
         beans.getBean("holdfastEarlyReferences", EarlyReferences.class));
   }

@@ -21,8 +21,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>If the lease is lost while the method runs, its work may overlap with that of another holder.
  * Then the caller gets a {@link io.holdfast.client.LeaseLostException} when the method returns.
  *
- * <p>Works through Spring's proxies: not for private, static and final methods, which are refused
- * at the start, and not for calls within one object or Spring's own calls of lifecycle methods.
+ * <p>Works through Spring's proxies: not for calls within one object. Private, static, final and
+ * lifecycle methods fail startup.
  *
  * <h2>Rare cases</h2>
  *
@@ -111,8 +111,9 @@ public @interface HoldfastLock {
    * <p>When the application begins to stop, ticks withdraw and start no work. A run that ends with
    * its thread's interrupt flag set has failed.
    *
-   * <p>Startup fails without a cron expression, and with {@code fixedRate}, {@code fixedDelay},
-   * {@link #keepFor} or {@link #releaseOnReturn}.
+   * <p>Startup fails without a cron expression, without a {@code zone} if the expression restricts
+   * hours or days, if another job has the same lock, and with {@code fixedRate}, {@code
+   * fixedDelay}, {@link #keepFor} or {@link #releaseOnReturn}.
    */
   boolean oncePerPeriod() default false;
 

@@ -62,6 +62,15 @@ final class JobSchedule {
         }
       }
     }
+    for (CronSchedule cron : crons) {
+      if (cron.lacksZone()) {
+        throw refusal(
+            method,
+            ("'%s' depends on the time zone, so instances in different zones would each run it. Add"
+                    + " the zone to @Scheduled; this machine's is zone = \"%s\"")
+                .formatted(cron, ZoneId.systemDefault()));
+      }
+    }
   }
 
   static Set<Scheduled> annotations(Method method) {
@@ -134,6 +143,10 @@ final class JobSchedule {
                     ("%s, where daylight saving skips %s, so Spring will not start that run. Choose"
                             + " another hour, or zone = \"UTC\"")
                         .formatted(job, time)));
+  }
+
+  boolean isDisabled() {
+    return crons.isEmpty();
   }
 
   boolean isFollowed() {

@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Gets the lease for methods with {@link LeaderOnly}. */
 final class LeaderGuard implements Guard<LeaderOnly> {
-  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
-
   private record LeaderPlan(
       HoldfastElections elections,
       String election,
@@ -110,9 +108,16 @@ final class LeaderGuard implements Guard<LeaderOnly> {
   }
 
   @Override
-  public Plan prepare(Method method, LeaderOnly wish, Consumer<String> risk) {
+  public Plan prepare(Method method, LeaderOnly wish) {
     GuardedMethod.requireSkippable(method);
     String election = placeholders.apply(wish.value());
+    LockName.parameterIn(election, "#|\\{\\s*\\*?", method)
+        .ifPresent(
+            parameter -> {
+              throw new IllegalArgumentException(
+                  "the election '%s' of %s is literal text, so all values of %s would share it: @LeaderOnly takes no expressions. For a lock per value, use @HoldfastLock with {%3$s}"
+                      .formatted(election, method, parameter));
+            });
     LeaderPlan plan =
         new LeaderPlan(
             elections.get(),
@@ -120,12 +125,6 @@ final class LeaderGuard implements Guard<LeaderOnly> {
             reportSkips(method, election),
             wish.interruptOnLoss(),
             wish.releaseOnReturn());
-    if (plan.election.contains("{") || LockName.hasVariable(plan.election)) {
-      LOG.log(
-          Level.WARNING,
-          "the election '%s' of %s is literal text: @LeaderOnly takes no expressions. For a lock per value use @HoldfastLock"
-              .formatted(plan.election, method));
-    }
     plan.elections.standFor(plan.election);
     return plan;
   }

@@ -4,7 +4,7 @@ import io.holdfast.client.Leadership;
 
 /**
  * This instance leads an election from now on. If the term ends while a listener of this event
- * runs, {@code holdfast.supervised-elections} interrupts the listener, and announces the end when
- * it has returned. Without that setting, the end is announced both at once and then.
+ * runs, the listener is interrupted, and the end is announced when it has returned. A listener that
+ * throws ends the term.
  */
 public record LeadershipGrantedEvent(String election, Leadership leadership) {}

@@ -85,11 +85,14 @@ final class LeasedCall {
           return after(method, stage, hold);
         }
         if (method.hasOpenResult() || (result != null && Ending.isLate(result.getClass()))) {
-          awaitReturned(method, hold, result);
+          if (!returned(method, hold).await(result)) {
+            hold.progress().makeVoid();
+          }
+          hold.failIfInterrupted();
         }
       }
     } catch (Throwable thrown) {
-      hold.failed(thrown);
+      failed(hold, thrown);
       interruption.end();
       try {
         hold.finish();
@@ -103,35 +106,18 @@ final class LeasedCall {
     return result;
   }
 
-  private static void awaitReturned(GuardedMethod method, Hold hold, @Nullable Object result) {
-    try {
-      if (!returned(hold).await(result)) {
-        hold.progress().makeVoid();
-      }
-      hold.failIfInterrupted();
-    } catch (LateWork late) {
-      method.report(late.risk);
+  /** A refused result is no failure of the method, which has run: its job must not be repeated. */
+  private static void failed(Hold hold, Throwable thrown) {
+    if (!(thrown instanceof LateWork late && late.hold.equals(hold))) {
+      hold.failed(thrown);
     }
   }
 
-  private static CompletableFuture<@Nullable Object> afterReturned(
-      GuardedMethod method, Hold hold, @Nullable Object result) {
-    return returned(hold)
-        .<@Nullable Object>after(result)
-        .exceptionallyCompose(
-            failure -> {
-              if (!(Hold.cause(failure) instanceof LateWork late)) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              method.report(late.risk);
-              return CompletableFuture.completedFuture(result);
-            });
-  }
-
   /** Runs the action when the futures in a result are complete, as far as they have callbacks. */
-  static void afterFuturesIn(@Nullable Object result, Hold hold, Runnable action) {
+  static void afterFuturesIn(
+      GuardedMethod method, @Nullable Object result, Hold hold, Runnable action) {
     CompletableFuture<?> unused =
-        returned(hold)
+        returned(method, hold)
             .succeeds(result)
             .whenComplete(
                 (succeeded, failure) -> {
@@ -145,24 +131,26 @@ final class LeasedCall {
   }
 
   /** A result contains work whose end cannot be observed. */
-  private static final class LateWork extends RuntimeException {
+  private static final class LateWork extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    private final String risk;
+    private final transient Hold hold;
 
-    LateWork(Object value) {
-      this.risk =
-          "it returned a "
-              + value.getClass().getName()
-              + ", whose work would run after the release. Declare the return type, move the"
-              + " annotation to the method that does the work, or set releaseOnReturn";
+    LateWork(GuardedMethod method, Hold hold, Object value) {
+      super(
+          method.problem(
+              "it returned a "
+                  + value.getClass().getName()
+                  + ", whose work would run after the release. Declare the return type, move the"
+                  + " annotation to the method that does the work, or set releaseOnReturn"));
+      this.hold = hold;
     }
   }
 
-  private static ReturnedWork returned(Hold hold) {
+  private static ReturnedWork returned(GuardedMethod method, Hold hold) {
     return new ReturnedWork(
         value -> value instanceof Callable<?> || Ending.isLate(value.getClass()),
-        LateWork::new,
+        value -> new LateWork(method, hold, value),
         future -> hold.onLost(() -> future.cancel(true)));
   }
 
@@ -176,14 +164,12 @@ final class LeasedCall {
     CompletableFuture<?> work = stage.toCompletableFuture();
     hold.onLost(() -> work.cancel(true));
     CompletableFuture<?> all =
-        method.hasOpenResult()
-            ? work.thenCompose(value -> afterReturned(method, hold, value))
-            : work;
+        method.hasOpenResult() ? work.thenCompose(returned(method, hold)::after) : work;
     CompletableFuture<?> unused =
         all.whenComplete(
             (value, failure) -> {
               if (failure != null) {
-                hold.failed(Hold.cause(failure));
+                failed(hold, Hold.cause(failure));
               }
               CompletableFuture<?> unusedRelease =
                   hold.finishAsync()

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +62,8 @@ final class LockGuard implements Guard<HoldfastLock> {
   }
 
   @Override
-  public Plan prepare(Method method, HoldfastLock wish, Consumer<String> risk) {
+  public Plan prepare(Method method, HoldfastLock wish) {
+    instance.traps.refuseDefaultOpenInView(method);
     boolean skip = wish.whenBusy() == WhenBusy.SKIP;
     if (skip || wish.oncePerPeriod()) {
       GuardedMethod.requireSkippable(method);
@@ -71,13 +71,13 @@ final class LockGuard implements Guard<HoldfastLock> {
     Duration waitFor = duration(wish.waitFor());
     Duration keepFor = duration(wish.keepFor());
     if (waitFor.isNegative()) {
-      risk.accept("waitFor must not be negative; " + waitFor + " counts as 0s");
-      waitFor = Duration.ZERO;
+      throw new IllegalArgumentException(
+          "@HoldfastLock on %s: waitFor must be 0s or more; it is %s".formatted(method, waitFor));
     }
     if (keepFor.isNegative() || keepFor.compareTo(KEEP_MAX) > 0) {
-      Duration nearest = keepFor.isNegative() ? Duration.ZERO : KEEP_MAX;
-      risk.accept("keepFor must be from 0s to 1d; " + keepFor + " counts as " + nearest);
-      keepFor = nearest;
+      throw new IllegalArgumentException(
+          "@HoldfastLock on %s: keepFor must be from 0s to 1d; it is %s"
+              .formatted(method, keepFor));
     }
     prepareSchedule(method, wish, keepFor);
     String name = placeholders.apply(wish.value());
@@ -85,7 +85,7 @@ final class LockGuard implements Guard<HoldfastLock> {
         new LockPlan(
             instance,
             method,
-            new LockName(name, method, risk),
+            new LockName(name, method),
             waitFor,
             skip,
             keepFor,
@@ -110,7 +110,6 @@ final class LockGuard implements Guard<HoldfastLock> {
             method, "a kept lock could block the next period. Remove keepFor");
       }
     } else if (!keepFor.isZero() && !JobSchedule.annotations(method).isEmpty()) {
-      // Not a risk: applications with holdfast.strict and keepFor must still start.
       warnOnce(
           method,
           "keepFor does not make a @Scheduled job run once, because a tick that comes after"

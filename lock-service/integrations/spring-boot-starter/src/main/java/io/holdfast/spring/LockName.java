@@ -2,14 +2,13 @@ package io.holdfast.spring;
 
 import io.holdfast.client.Lease;
 import io.holdfast.client.LockNames;
-import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.DefaultParameterNameDiscoverer;
@@ -39,8 +38,6 @@ import org.springframework.util.CollectionUtils;
  */
 final class LockName {
   private static final TemplateParserContext BRACES = new TemplateParserContext("{", "}");
-  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
-  private static final Pattern VARIABLE = Pattern.compile("#\\p{Alpha}");
 
   private final String template;
   private final Method method;
@@ -54,20 +51,12 @@ final class LockName {
    * @throws IllegalArgumentException if the template is no expression, or the parameters' names are
    *     not known
    */
-  LockName(String template, Method method, Consumer<String> risk) {
+  LockName(String template, Method method) {
     this.template = template;
     this.method = method;
     this.parts = parts(template, method);
     this.parameters = parameters();
-    parts.forEach(part -> checkParameter(part, risk));
-    if (parts.stream()
-        .anyMatch(
-            part -> part instanceof LiteralExpression && hasVariable(part.getExpressionString()))) {
-      LOG.log(
-          Level.WARNING,
-          "the lock name '%s' of %s is literal text outside braces, '#' included. For a lock per value write, for instance, \"orders/{id}\""
-              .formatted(template, method));
-    }
+    parts.forEach(this::checkParameter);
     if (starred.size() > 1) {
       throw new IllegalArgumentException(
           "the lock name '" + template + "' of " + method + " may have only one {*...}");
@@ -82,14 +71,37 @@ final class LockName {
     }
   }
 
-  /** Whether a text looks like the SpEL that other annotations take. */
-  static boolean hasVariable(String text) {
-    return VARIABLE.matcher(text).find();
+  /**
+   * The parameter that a text names after a prefix, also as {@code p0} or {@code a0} like the SpEL
+   * of other annotations.
+   *
+   * @param prefix a regular expression
+   */
+  static Optional<String> parameterIn(String text, String prefix, Method method) {
+    String[] names = new DefaultParameterNameDiscoverer().getParameterNames(method);
+    for (int i = 0; i < (names == null ? method.getParameterCount() : names.length); i++) {
+      String name = names == null ? method.getParameters()[i].getName() : names[i];
+      String use =
+          "(%s)(%s|[ap]%s)(?!\\p{javaJavaIdentifierPart})"
+              .formatted(prefix, Pattern.quote(name), i);
+      if (Pattern.compile(use).matcher(text).find()) {
+        return Optional.of(name);
+      }
+    }
+    return Optional.empty();
   }
 
-  /** Reports an expression that begins with an unknown name, which would fail each call. */
-  private void checkParameter(Expression part, Consumer<String> risk) {
-    if (part instanceof SpelExpression expression) {
+  /** Refuses a parameter outside braces, and an expression that begins with an unknown name. */
+  private void checkParameter(Expression part) {
+    if (part instanceof LiteralExpression) {
+      parameterIn(part.getExpressionString(), "#", method)
+          .ifPresent(
+              parameter -> {
+                throw new IllegalArgumentException(
+                    "the lock name '%s' of %s is literal text outside braces, so all values of %s would share one lock. Write it in braces and without '#', as in \"orders/{%3$s}\""
+                        .formatted(template, method, parameter));
+              });
+    } else if (part instanceof SpelExpression expression) {
       SpelNode first = expression.getAST();
       while (first instanceof CompoundExpression) {
         first = first.getChild(0);
@@ -98,7 +110,7 @@ final class LockName {
       if ((first instanceof PropertyOrFieldReference || first instanceof VariableReference)
           && !List.of(parameters).contains(name)
           && !List.of("#root", "#this").contains(first.toStringAST())) {
-        risk.accept(problem(part, "there is no parameter " + name + ", so every call fails"));
+        throw new IllegalArgumentException(problem(part, "there is no parameter " + name));
       }
     }
   }

@@ -1,6 +1,5 @@
 package io.holdfast.spring;
 
-import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -8,7 +7,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +36,6 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
  */
 final class ScheduledJobs implements DestructionAwareBeanPostProcessor, SmartInitializingSingleton {
   static final String BEAN = "holdfastScheduledJobs";
-  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
 
   private record Job(String lock, Guard.Plan plan, JobSchedule schedule) {}
 
@@ -60,7 +57,6 @@ final class ScheduledJobs implements DestructionAwareBeanPostProcessor, SmartIni
   private final Map<Ticks, JobSchedule> schedules = new ConcurrentHashMap<>();
 
   private final Map<String, Owner> ownersByLock = new ConcurrentHashMap<>();
-  private final Set<Owner> warned = ConcurrentHashMap.newKeySet();
 
   /** The proxies of the jobs in custom scopes, by their targets. */
   private final Map<Object, Object> scoped = Collections.synchronizedMap(new IdentityHashMap<>());
@@ -122,7 +118,7 @@ final class ScheduledJobs implements DestructionAwareBeanPostProcessor, SmartIni
             if (method.getDeclaringClass().isAssignableFrom(type)
                 && AopUtils.getMostSpecificMethod(method, type).equals(method)) {
               new TickCarrier(job.schedule, job.plan, type).install(bean);
-              warnIfShared(job.lock, new Owner(beanName, method));
+              requireOwnLock(job, new Owner(beanName, method));
               if (isDefinedAs(beanName, it -> !it.isSingleton() && !it.isPrototype())) {
                 scoped.put(target(bean), bean);
                 cancelTasks(destroyed.remove(beanName), beanName);
@@ -133,19 +129,19 @@ final class ScheduledJobs implements DestructionAwareBeanPostProcessor, SmartIni
     return bean;
   }
 
-  /**
-   * Not a {@linkplain Risks risk}: jobs whose ticks differ may share a lock to exclude each other.
-   */
-  private void warnIfShared(String lock, Owner owner) {
-    Owner first = ownersByLock.putIfAbsent(lock, owner);
-    if (first != null
-        && (!first.equals(owner) || isDefinedAs(owner.bean, BeanDefinition::isPrototype))
-        && warned.add(owner)) {
-      LOG.log(
-          Level.WARNING,
-          ("@HoldfastLock on %s: it shares the periods of '%s' with %s, so only one of them runs in"
-                  + " each. Give each job its own lock")
-              .formatted(owner, lock, first.equals(owner) ? "another instance of it" : first));
+  private void requireOwnLock(Job job, Owner owner) {
+    if (!isDefinedAs(owner.bean, BeanDefinition::isPrototype)) {
+      ownersByLock.values().remove(owner); // This instance replaces the earlier one.
+    }
+    Owner first = job.schedule.isDisabled() ? null : ownersByLock.putIfAbsent(job.lock, owner);
+    if (first != null) {
+      throw JobSchedule.refusal(
+          owner.method,
+          ("the bean '%s' shares the periods of '%s' with %s, so only one of them would run in each."
+                  + " Give each job its own lock name. Jobs that must exclude each other can take a"
+                  + " second lock inside")
+              .formatted(
+                  owner.bean, job.lock, first.equals(owner) ? "another instance of it" : first));
     }
   }
 

@@ -132,7 +132,7 @@ final class Step {
     }
     if (ofMethod && method.followsResult() && method.hasOpenResult()) {
       // The call waits for the futures in the result, unless advice has replaced the result.
-      hold.onFinished(() -> LeasedCall.afterFuturesIn(result, hold, hold::leaveUnheard));
+      hold.onFinished(() -> LeasedCall.afterFuturesIn(method, result, hold, hold::leaveUnheard));
     } else {
       hold.leaveUnheard();
     }

@@ -11,8 +11,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.core.env.Environment;
 
 /**
  * Warns of the two ways to lose an update under a lock: reading before the acquire, and releasing
@@ -28,6 +30,12 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
           && Ending.isPresent("org.hibernate.Session");
   private static final boolean LISTENERS =
       Ending.isPresent("org.springframework.transaction.TransactionExecutionListener");
+
+  /** The configurations by which Spring Boot 4 and 3 turn open-in-view on. */
+  private static final List<String> OPEN_IN_VIEW =
+      List.of(
+          "org.springframework.boot.jpa.autoconfigure.JpaBaseConfiguration$JpaWebConfiguration",
+          "org.springframework.boot.autoconfigure.orm.jpa.JpaBaseConfiguration$JpaWebConfiguration");
 
   /** Set while a guard acquires. It has its own check, and keeps its locks until the commit. */
   private static final ThreadLocal<@Nullable Boolean> IN_GUARD = new ThreadLocal<>();
@@ -47,6 +55,33 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
   private final Set<Object> warned = ConcurrentHashMap.newKeySet();
 
   private final Consumer<Lease> listener = this::acquired;
+
+  private final ConfigurableListableBeanFactory beans;
+  private final Environment environment;
+
+  UpdateTraps(ConfigurableListableBeanFactory beans, Environment environment) {
+    this.beans = beans;
+    this.environment = environment;
+  }
+
+  /**
+   * @throws IllegalStateException if a web request may call the method with entities that it has
+   *     read before, and the application has not chosen that
+   */
+  void refuseDefaultOpenInView(Method method) {
+    if (!environment.containsProperty("spring.jpa.open-in-view")
+        && OPEN_IN_VIEW.stream().anyMatch(beans::containsBeanDefinition)
+        && JobSchedule.annotations(method).isEmpty()) {
+      throw new IllegalStateException(
+          "@HoldfastLock on "
+              + method
+              + " can lose updates: Spring Boot turns open-in-view on by default, so JPA returns"
+              + " the old state of an entity that the request has read before the lock. Add this"
+              + " line to application.properties:\n\n    spring.jpa.open-in-view=false\n\nIf you"
+              + " need lazy loading outside transactions, set it to true, and refresh entities"
+              + " under the lock");
+    }
+  }
 
   @Override
   public int getOrder() {

@@ -8,7 +8,6 @@ import io.holdfast.client.LeaderWork;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.testing.InMemoryHoldfast;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -16,13 +15,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.event.EventListener;
-import org.springframework.core.env.MapPropertySource;
 
-/** The ends of a term, with and without {@code holdfast.supervised-elections}. */
+/** The ends of a term. */
 @Timeout(60)
 class AnnouncedTermTest {
   private final InMemoryHoldfast holdfast = new InMemoryHoldfast();
@@ -30,7 +26,6 @@ class AnnouncedTermTest {
   private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
   private final AnnotationConfigApplicationContext context =
       new AnnotationConfigApplicationContext();
-  private final LogLines log = new LogLines();
 
   record Listeners(BlockingQueue<String> events, LeaderWork start) {
     @EventListener
@@ -52,13 +47,7 @@ class AnnouncedTermTest {
     }
   }
 
-  private HoldfastElections start(InMemoryHoldfast service, boolean supervised, LeaderWork start) {
-    context
-        .getEnvironment()
-        .getPropertySources()
-        .addFirst(
-            new MapPropertySource(
-                "test", supervised ? Map.of("holdfast.supervised-elections", "true") : Map.of()));
+  private HoldfastElections start(InMemoryHoldfast service, LeaderWork start) {
     context.register(HoldfastGuards.class, Poller.class);
     context.registerBean(HoldfastClient.class, () -> service.newClient());
     context.registerBean(Listeners.class, () -> new Listeners(events, start));
@@ -73,13 +62,11 @@ class AnnouncedTermTest {
   @AfterEach
   void close() {
     context.close();
-    log.close();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aResignationIsAnnouncedOnceBeforeTheStandbyLeads(boolean supervised) {
-    HoldfastElections elections = start(holdfast, supervised, me -> {});
+  @Test
+  void aResignationIsAnnouncedOnceBeforeTheStandbyLeads() {
+    HoldfastElections elections = start(holdfast, me -> {});
     standBy();
     elections.leadership("e").orElseThrow().resign();
     assertThat(elections.leadership("e")).isEmpty();
@@ -87,12 +74,10 @@ class AnnouncedTermTest {
     assertThat(events).containsExactly("granted", "CLOSED", "standby");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void soIsOneByAListenerOfTheGrant(boolean supervised) {
+  @Test
+  void soIsOneByAListenerOfTheGrant() {
     start(
         holdfast,
-        supervised,
         me -> {
           standBy();
           me.resign();
@@ -101,10 +86,9 @@ class AnnouncedTermTest {
   }
 
   @Test
-  void aSupervisedListenerThatThrowsHandsOver() {
+  void aListenerThatThrowsHandsOver() {
     start(
         holdfast,
-        true,
         me -> {
           throw new IllegalStateException();
         });
@@ -113,22 +97,9 @@ class AnnouncedTermTest {
   }
 
   @Test
-  void byDefaultItKeepsLeadingAndTheSettingIsNamed() {
-    HoldfastElections elections =
-        start(
-            holdfast,
-            false,
-            me -> {
-              throw new IllegalStateException();
-            });
-    assertThat(elections.isLeader("e")).isTrue();
-    assertThat(log.lines()).anyMatch(it -> it.matches("SEVERE .*supervised-elections=true.*"));
-  }
-
-  @Test
-  void aShutdownInterruptsASupervisedListenerAndAnnouncesTheEndOnce() throws Exception {
+  void aShutdownInterruptsAListenerAndAnnouncesTheEndOnce() throws Exception {
     try (InMemoryHoldfast real = InMemoryHoldfast.inRealTime()) {
-      HoldfastElections elections = start(real, true, me -> new CountDownLatch(1).await());
+      HoldfastElections elections = start(real, me -> new CountDownLatch(1).await());
       assertThat(events.take()).isEqualTo("granted");
       elections.stop();
       assertThat(events).containsExactly("CLOSED");
@@ -137,10 +108,9 @@ class AnnouncedTermTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aCallThatOutlastsALossDelaysASupervisedCampaign(boolean supervised) {
-    HoldfastElections elections = start(holdfast, supervised, me -> {});
+  @Test
+  void aCallThatOutlastsALossDelaysTheCampaign() {
+    HoldfastElections elections = start(holdfast, me -> {});
     Callable<?> hangs =
         () -> {
           rival.forceRelease("e");
@@ -149,27 +119,13 @@ class AnnouncedTermTest {
         };
     assertThatThrownBy(() -> context.getBean(Poller.class).poll(hangs))
         .isInstanceOf(LeaseLostException.class);
-    assertThat(events).containsOnlyOnce("REVOKED", "leads: " + !supervised);
-    assertThat(log.lines()).filteredOn(it -> it.contains("still runs")).hasSize(supervised ? 0 : 1);
+    assertThat(events).containsOnlyOnce("REVOKED", "leads: false");
     assertThat(elections.isLeader("e")).isTrue();
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void anUnsupervisedListenerThatWatchesItsLeaseSeesTheEnd(boolean byResignation) {
-    start(
-        holdfast,
-        false,
-        me -> {
-          (byResignation ? me : context.getBean(HoldfastClient.class)).close();
-          events.add("valid: " + me.lease().isValid());
-        });
-    assertThat(events).contains("valid: false").doesNotContain("valid: true");
   }
 
   @Test
   void aRestartedApplicationLeadsAgain() {
-    start(holdfast, true, me -> {});
+    start(holdfast, me -> {});
     context.stop();
     context.start();
     assertThat(events).containsExactly("granted", "CLOSED", "granted");

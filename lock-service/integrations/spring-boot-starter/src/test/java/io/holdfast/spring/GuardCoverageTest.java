@@ -27,7 +27,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.logging.Logger;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -65,7 +64,7 @@ class GuardCoverageTest {
   private final DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
   private final ApplicationContextRunner runner =
       new ApplicationContextRunner()
-          .withPropertyValues("holdfast.endpoints=in-memory", "holdfast.strict=true")
+          .withPropertyValues("holdfast.endpoints=in-memory")
           .withBean(DataSourceTransactionManager.class, () -> manager)
           .withConfiguration(
               AutoConfigurations.of(
@@ -461,43 +460,5 @@ class GuardCoverageTest {
                 runner
                     .withBean(type)
                     .run(context -> assertThat(context).getFailure().hasStackTraceContaining(why)));
-  }
-
-  static class Literal {
-    @HoldfastLock("'x/' + #id")
-    public String spel(long id) {
-      return CurrentLease.get().lock();
-    }
-
-    @LeaderOnly("x/{id}")
-    public void election(long id) {}
-
-    @HoldfastLock("x/#{#id}/{#root.id}/{T(Math).abs(id)}")
-    public String right(long id) {
-      return CurrentLease.get().lock();
-    }
-  }
-
-  @Test
-  void namesThatOnlyLookLikeExpressionsWorkWithAWarning() {
-    List<String> warnings = new CopyOnWriteArrayList<>();
-    Logger logger = Logger.getLogger("io.holdfast.spring");
-    logger.setFilter(entry -> !warnings.add(entry.getMessage()));
-    try {
-      runner
-          .withBean(Literal.class)
-          .run(
-              context -> {
-                assertThat(context.getBean(Literal.class).spel(7)).isEqualTo("'x/' + #id");
-                assertThat(context.getBean(Literal.class).right(7)).isEqualTo("x/#7/7/7");
-              });
-    } finally {
-      logger.setFilter(null);
-    }
-    assertThat(warnings)
-        .filteredOn(warning -> warning.contains("literal text"))
-        .satisfiesExactlyInAnyOrder(
-            lock -> assertThat(lock).contains("'x/' + #id"),
-            election -> assertThat(election).contains("x/{id}"));
   }
 }

@@ -49,7 +49,7 @@ class GuardEdgesTest {
 
   private final ApplicationContextRunner runner =
       new ApplicationContextRunner()
-          .withPropertyValues("holdfast.endpoints=in-memory", "holdfast.strict=true")
+          .withPropertyValues("holdfast.endpoints=in-memory")
           .withConfiguration(
               AutoConfigurations.of(
                   HoldfastAutoConfiguration.class,

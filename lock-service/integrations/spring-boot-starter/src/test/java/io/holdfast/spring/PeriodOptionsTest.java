@@ -30,7 +30,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 @Timeout(120)
 class PeriodOptionsTest extends PeriodFixture {
   static class StandingBy {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true, standBy = true, waitFor = "1h")
     public void report() {}
   }
@@ -81,7 +81,7 @@ class PeriodOptionsTest extends PeriodFixture {
   static class Delayed {
     @Autowired Runs runs;
 
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true, waitFor = "0s", retryDelay = "${delay:1h}")
     public void report() {
       runs.run();
@@ -106,7 +106,7 @@ class PeriodOptionsTest extends PeriodFixture {
 
   static class OnWeekdays {
     @Scheduled(cron = "0 0 3 * * MON-FRI", zone = "Europe/Berlin")
-    @Scheduled(cron = "0 0 4 * * MON-FRI")
+    @Scheduled(cron = "0 0 4 * * MON-FRI", zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true, lateAfter = "20m")
     public void report() {}
   }
@@ -135,7 +135,7 @@ class PeriodOptionsTest extends PeriodFixture {
   }
 
   static class WithGrace {
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true, lateAfter = "${cron}")
     public void report() {}
   }

@@ -22,7 +22,7 @@ class PeriodRetryTest extends PeriodFixture {
 
     @Async
     @Retryable(delay = 1)
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public void report() {
       runs.run();
@@ -34,7 +34,7 @@ class PeriodRetryTest extends PeriodFixture {
     @Autowired Runs runs;
 
     @Retryable(delay = 1)
-    @Scheduled(cron = NIGHTLY)
+    @Scheduled(cron = NIGHTLY, zone = "UTC")
     @HoldfastLock(value = "job", oncePerPeriod = true)
     public Mono<Void> report() {
       runs.run();

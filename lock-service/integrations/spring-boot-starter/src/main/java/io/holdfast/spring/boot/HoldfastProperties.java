@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -41,8 +40,7 @@ public record HoldfastProperties(
     @Nullable String tlsCa,
     @Nullable String tlsCertificate,
     @Nullable String tlsKey) {
-  /** An empty value counts as not set. Empty TLS files stay empty, so that they are reported. */
-  @ConstructorBinding
+  /** An empty value counts as not set. Empty TLS files stay empty, so that they are refused. */
   public HoldfastProperties {
     endpoints = endpoints.stream().map(String::strip).filter(it -> !it.isEmpty()).toList();
     bearerToken = stripped(bearerToken);
@@ -52,33 +50,11 @@ public record HoldfastProperties(
     tlsKey = tlsKey == null ? null : tlsKey.strip();
   }
 
-  /** Without files. */
-  public HoldfastProperties(
-      List<String> endpoints,
-      Duration sessionTtl,
-      Duration requestTimeout,
-      @Nullable String ownerName,
-      @Nullable String bearerToken,
-      @Nullable String sslBundle,
-      boolean checkAtStart,
-      boolean observations,
-      String integrationPrefix,
-      String shedlockPrefix) {
-    this(
-        endpoints,
-        sessionTtl,
-        requestTimeout,
-        ownerName,
-        bearerToken,
-        sslBundle,
-        checkAtStart,
-        observations,
-        integrationPrefix,
-        shedlockPrefix,
-        null,
-        null,
-        null,
-        null);
+  /** Masks the token. */
+  @Override
+  public String toString() {
+    return "HoldfastProperties[endpoints=%s, sessionTtl=%s, requestTimeout=%s, bearerToken=%s]"
+        .formatted(endpoints, sessionTtl, requestTimeout, bearerToken == null ? null : "******");
   }
 
   private static @Nullable String stripped(@Nullable String value) {
