@@ -20,9 +20,7 @@ class DeclarationsTest {
         Release.all().stream()
             .filter(it -> Files.exists(it.file(kind.recording() + ".txt")))
             .toList();
-    if (kind != Declarations.NODE) { // The first release with that client records it.
-      assertThat(recorded).as("releases with a recording").isNotEmpty();
-    }
+    assertThat(recorded).as("releases with a recording").isNotEmpty();
     Facts today = kind.of(Release.CHECKOUT);
     for (Release release : recorded) {
       release.assertHolds(kind.recording(), today);

@@ -54,12 +54,12 @@ class PublishedJarsTest {
           Signatures.stubs(release.recorded("api/" + module), folder.resolve(module + "-old.jar")));
       today.add(Archives.pack(published.get(module), folder.resolve(module + ".jar")));
     }
-    Path accepted = release.file("api-internal-changes.txt");
+    List<String> breaks = breaks(before, today);
 
-    release.assertBreaks(breaks(before, today), accepted);
-    assertThat(Release.lines(accepted))
-        .as("only internal jars may change")
-        .allMatch(it -> it.matches(INTERNAL));
+    release.assertIntended(breaks.stream().filter(it -> !it.matches(INTERNAL)).toList(), "api");
+    release.assertBreaks(
+        breaks.stream().filter(it -> it.matches(INTERNAL)).toList(),
+        release.file("api-internal-changes.txt"));
   }
 
   @Test

@@ -87,7 +87,14 @@ record Release(String name) {
     assertThat(recorded).as("the recording %s of release %s", recording, name).isNotEmpty();
     Set<String> facts = today.all();
     List<String> broken = recorded.stream().filter(fact -> !facts.contains(fact)).toList();
-    assertBreaks(broken, file(recording + "-breaks.txt"));
+    assertIntended(broken, recording);
+  }
+
+  /** A break that the last release lists need not be listed again for the earlier ones. */
+  void assertIntended(List<String> broken, String recording) throws IOException {
+    String list = recording + "-breaks.txt";
+    List<String> listed = equals(UpgradeIT.LAST) ? List.of() : lines(UpgradeIT.LAST.file(list));
+    assertBreaks(broken.stream().filter(it -> !listed.contains(it)).toList(), file(list));
   }
 
   void assertBreaks(List<String> broken, Path knownFile) throws IOException {

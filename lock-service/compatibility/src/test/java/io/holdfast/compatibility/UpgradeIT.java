@@ -28,11 +28,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class UpgradeIT {
   private static final Release FIRST = new Release("c5b9ff6");
-  static final Release LAST = new Release("08a1a7d0");
+  static final Release LAST = new Release("224ef326");
   private static final String WITHOUT_HISTORIES = "ebe6e567";
   private static final List<String> BELOW_LEVEL_10 = List.of(WITHOUT_HISTORIES, "6c809d10");
   private static final List<String> WITH_PERIODS =
-      List.of(WITHOUT_HISTORIES, "6c809d10", "d7075805", LAST.name());
+      List.of(WITHOUT_HISTORIES, "6c809d10", "d7075805", "08a1a7d0", LAST.name());
   private static final List<String> WITHOUT_CACHING = List.of(FIRST.name(), "7f447fb1");
 
   @TempDir private Path folder;
