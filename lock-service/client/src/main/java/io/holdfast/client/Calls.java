@@ -41,6 +41,8 @@ final class Calls {
   /** Only inside the core. */
   private boolean closing;
 
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+
   Calls(
       ClientRuntime runtime,
       Callbacks callbacks,
@@ -79,7 +81,7 @@ final class Calls {
     }
     ClientCore next = makeCore.apply(this);
     if (closing) {
-      next.close(() -> {});
+      next.close(() -> closed.complete(true));
     }
     cache = new LockCache(runtime, next, cacheSettings, new ConcurrentHashMap<>());
     core = next;
@@ -142,14 +144,13 @@ final class Calls {
     inside(() -> core.jvmShutsDown());
   }
 
-  /** Ends all sessions and the connection. */
-  void close(Completion<Boolean> closed) {
-    start(
-        closed,
-        completion -> {
-          closing = true;
-          core.close(() -> completion.succeeded(true));
-        });
+  /** Ends all sessions and the connection. Inside the core. */
+  void close(Runnable done) {
+    if (!closing) {
+      closing = true;
+      core.close(() -> closed.complete(true));
+    }
+    CompletableFuture<Void> unused = closed.thenRun(done);
   }
 
   /** Runs code of the application. */

@@ -14,7 +14,7 @@ final class CampaignPauses {
     this.earliestNanos = nowNanos;
   }
 
-  long nanosAfter(Term.Next next, long wonAtNanos, long nowNanos) {
+  long nanosAfter(WorkTerm.Next next, long wonAtNanos, long nowNanos) {
     if (nowNanos - wonAtNanos >= MAX_NANOS) {
       backoffNanos = 0;
     }

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class Candidate implements AutoCloseable {
   private final DistributedLock.Context context;
   private final Wish wish;
-  private final Function<LeaseCore, Term> terms;
+  private final Function<LeaseCore, WorkTerm> terms;
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
-  private volatile @Nullable Term term;
+  private volatile @Nullable WorkTerm term;
   private volatile boolean closed;
 
   /** The other fields belong to the core. */
@@ -36,7 +36,7 @@ public final class Candidate implements AutoCloseable {
   private @Nullable Acquisition campaign;
   private boolean pausing;
 
-  Candidate(DistributedLock.Context context, String name, Function<LeaseCore, Term> terms) {
+  Candidate(DistributedLock.Context context, String name, Function<LeaseCore, WorkTerm> terms) {
     this.context = context;
     this.wish = new Wish(List.of(name), false, HoldTerms.CANDIDATE, Limits.WAIT_FOR_EVER);
     this.terms = terms;
@@ -53,23 +53,24 @@ public final class Candidate implements AutoCloseable {
 
   /** Whether this is certainly the leader now. Never waits. */
   public boolean isLeader() {
-    Term current = term;
+    WorkTerm current = term;
     return current != null && current.isLeader();
   }
 
   /**
-   * Withdraws, and resigns if it leads. A candidate of {@link Election#stand} releases at once and
-   * does not wait. Any other releases when its work has stopped, and waits for that until one
-   * request timeout after the end of the term. It does not wait if the work itself calls.
+   * Withdraws, and resigns if it leads. It releases when its work has stopped, and waits for that
+   * until one request timeout after the end of the term. It does not wait if the work itself calls.
    */
   @Override
   public void close() {
-    withdraw()
-        .ifPresent(
-            last -> {
-              last.end(context.calls().callbacks()::alarm);
-              last.awaitRelease();
-            });
+    beginToClose().ifPresent(WorkTerm::awaitRelease);
+  }
+
+  /** Returns the term that it has ended. */
+  Optional<WorkTerm> beginToClose() {
+    Optional<WorkTerm> last = withdraw();
+    last.ifPresent(it -> it.end(context.calls().callbacks()::alarm));
+    return last;
   }
 
   /**
@@ -91,9 +92,9 @@ public final class Candidate implements AutoCloseable {
   }
 
   /** Campaigns no more. Returns the term that the caller has to end. */
-  Optional<Term> withdraw() {
+  private Optional<WorkTerm> withdraw() {
     closed = true;
-    Optional<Term> last = Optional.ofNullable(term);
+    Optional<WorkTerm> last = Optional.ofNullable(term);
     context.calls().inside(this::leave);
     return last;
   }
@@ -115,7 +116,7 @@ public final class Candidate implements AutoCloseable {
 
   private void campaign() {
     SessionCore own = context.session();
-    if (closed || (own != null && own.hasEnded())) {
+    if (closed || (own != null && own.takesNoCalls())) {
       leave();
     } else {
       campaign = context.calls().core().acquire(own, wish, null, new Outcome());
@@ -130,7 +131,7 @@ public final class Candidate implements AutoCloseable {
         return;
       }
       long wonAtNanos = context.calls().nanoTime();
-      Term won = terms.apply(leases.get(0));
+      WorkTerm won = terms.apply(leases.get(0));
       term = won;
       if (closed) { // The closing thread may have missed this term.
         won.end(context.calls().callbacks()::alarm);
@@ -154,9 +155,9 @@ public final class Candidate implements AutoCloseable {
     }
   }
 
-  private void termIsOver(Term.Next next, long wonAtNanos) {
+  private void termIsOver(WorkTerm.Next next, long wonAtNanos) {
     term = null;
-    if (next == Term.Next.CLOSE) {
+    if (next == WorkTerm.Next.CLOSE) {
       closed = true;
     }
     campaignAfter(pauses.nanosAfter(next, wonAtNanos, context.calls().nanoTime()));

@@ -35,7 +35,7 @@ public final class DistributedLock implements PlainLockSource {
   /** Leaves room for a number that makes each hold's owner unique. */
   private static final int OWNER_BYTES_MAX = Limits.OWNER_BYTES_MAX - 32;
 
-  private static final Duration FOR_EVER = Duration.ofDays(36_500);
+  static final Duration FOR_EVER = Duration.ofDays(36_500);
 
   private final Context context;
   private final String name;
@@ -292,6 +292,12 @@ public final class DistributedLock implements PlainLockSource {
   public <E extends Exception> void run(Duration wait, LockedAction<? super Lease, E> work)
       throws E, InterruptedException {
     call(wait, LockedWork.function(work));
+  }
+
+  /** As {@link #run(Duration, LockedAction)}, and waits without a time limit. */
+  public <E extends Exception> void run(LockedAction<? super Lease, E> work)
+      throws E, InterruptedException {
+    run(FOR_EVER, work); // As a member, it hides Kotlin's own run, which takes no lock.
   }
 
   /**

@@ -7,6 +7,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.Completion;
+import io.holdfast.client.internal.LeaseCore;
 import io.holdfast.client.internal.WatchCore;
 import java.time.Duration;
 import java.util.Objects;
@@ -121,22 +122,28 @@ public final class Election {
   }
 
   private Candidate tiedTo(BiFunction<Leadership, WorkTerm, TermWork> work) {
-    return new Candidate(context, lock.name(), won -> new WorkTerm(context.calls(), won, work))
-        .begin();
+    return candidate(
+        won -> {
+          won.stayValidWhileClosing(); // The stop may need the lease for its last writes.
+          return new WorkTerm(context.calls(), won, work);
+        });
+  }
+
+  private Candidate candidate(Function<LeaseCore, WorkTerm> terms) {
+    return new Candidate(context, lock.name(), terms).begin();
   }
 
   /**
-   * Stands for the election until the candidate is closed: campaigns, and after a loss or a
-   * resignation campaigns again by itself. In a {@link Session} it ends with that session.
+   * As {@link #lead(LeaderWork, LeaderWork)} without a stop, so the lock does not wait for work
+   * that the callback has started on other threads.
    *
-   * <p>The leadership continues however the callback ends, and a resignation or {@link
-   * Candidate#close} releases without notifying the work. Prefer {@link #lead(LeaderWork)}.
-   *
-   * @param elected called each time it leads, with a new leadership; see {@link Leadership#onLost}
+   * @param elected the start, which runs as a callback of the client; see {@link Leadership#onLost}
    */
   public Candidate stand(Consumer<Leadership> elected) {
-    return new Candidate(context, lock.name(), new StandCallback(context.calls(), elected)::termOf)
-        .begin();
+    Objects.requireNonNull(elected, "elected");
+    Calls calls = context.calls();
+    return candidate(
+        won -> new WorkTerm(calls, won, (me, term) -> new StandCallback(calls, elected, me)));
   }
 
   /** Who leads now. */

@@ -38,7 +38,7 @@ final class FinalRelease {
    */
   FinalRelease(List<Lease> leases, Duration keepFor) {
     calls = leases.get(0).calls();
-    keeps = !keepFor.isZero() && leases.stream().allMatch(FinalRelease::covers);
+    keeps = !keepFor.isZero() && leases.stream().allMatch(it -> it.stands() || it.isReleased());
     parts =
         leases.stream()
             .map(

@@ -3,9 +3,7 @@ package io.holdfast.client;
 import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
-import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientCore;
-import io.holdfast.client.internal.Completion;
 import io.holdfast.client.internal.CoreListener;
 import io.holdfast.client.internal.CoreSettings;
 import io.holdfast.client.internal.Credentials;
@@ -21,7 +19,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  * id and take effect once.
  */
 public final class HoldfastClient implements AutoCloseable {
-  /** How much longer than the request timeout {@link #close} waits for the client itself. */
-  private static final long CLOSE_GRACE_NANOS = 1_000_000_000L;
-
   /** How long {@link #close} waits for callbacks that still run. */
   private static final long THREADS_END_NANOS = 1_000_000_000L;
 
@@ -45,8 +39,6 @@ public final class HoldfastClient implements AutoCloseable {
   private final Credentials credentials;
   private final Calls calls;
   private final DistributedLock.Context context;
-  private final long closeNanosMax;
-  private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
   HoldfastClient(
@@ -59,7 +51,6 @@ public final class HoldfastClient implements AutoCloseable {
       Callbacks callbacks) {
     this.runtime = runtime;
     this.credentials = settings.credentials();
-    this.closeNanosMax = settings.requestTimeoutNanos() + CLOSE_GRACE_NANOS;
     CoreListener telling = new Telling(callbacks.newLane("the ClientListener"), listener);
     this.calls =
         new Calls(
@@ -320,28 +311,28 @@ public final class HoldfastClient implements AutoCloseable {
   }
 
   /**
-   * Ends all sessions, and with them all leases, then disconnects. Waits for the service for the
-   * request timeout at most; if a close gets lost, its session ends with its TTL. May be called
-   * again, and by several threads: each returns when the client is closed and its threads have
-   * ended. It waits for running callbacks for a second at most. A pending {@link
-   * Lease#release(Duration)} takes effect before its session is closed, and a period whose work has
-   * not begun is given back.
+   * Ends all sessions and disconnects, but frees no lock under work that the client can see: that
+   * of {@code run}, {@code call} and their variants, a locked {@link ThreadLock}, an {@linkplain
+   * Election#lead(LeaderWork) election} or a {@linkplain Lease#scoped scoped lease}.
    *
-   * <p>First it stops the work of {@link Election#lead(LeaderWork) lead}, and waits for it as
-   * {@link Candidate#close} does. If the work takes longer, this method returns, and the client
-   * closes when the work has stopped or lost its lock. Work that itself closes the client or exits
-   * the JVM counts as stopped.
+   * <p>New calls are refused, waits are withdrawn, and all other leases are freed at once. The work
+   * is told to stop: its lease turns invalid and reports {@link LossReason#CLOSED}, or its term
+   * ends. Its lock is freed when it has returned. Work that exits the JVM counts as returned.
+   *
+   * <p>This method waits for the work and the service for one request timeout at most, and not at
+   * all if the work itself calls it. The close then goes on in the background. If the service does
+   * not answer, a session ends with its TTL. A pending {@link Lease#release(Duration)} takes effect
+   * first, and a period whose work has not begun is given back.
+   *
+   * <p>May be called again, and by several threads. Once the client is closed, each waits for
+   * running callbacks for a second at most.
    */
   @Override
   public void close() {
-    Candidates.Stopping work = stopLeadersThenClose();
-    if (!calls.isDoneWithin(work.nanosLeft(), work.done())) {
-      return;
-    }
-    if (!calls.isDoneWithin(closeNanosMax, closed)) {
+    if (beginToClose().await() != Closing.Result.DRAINING) {
       end();
+      awaitThreads();
     }
-    awaitThreads();
   }
 
   private void awaitThreads() {
@@ -360,38 +351,22 @@ public final class HoldfastClient implements AutoCloseable {
     }
   }
 
-  /** As {@link #close()}, without waiting. */
+  /** As {@link #close()}, without waiting. The future completes when all work has returned. */
   public CompletableFuture<Void> closeAsync() {
     CompletableFuture<Void> told = new CompletableFuture<>();
-    CompletableFuture<Boolean> unused =
+    CompletableFuture<?> unused =
         closed.whenComplete(
             (done, failure) -> calls.callbacks().complete(() -> told.complete(null)));
-    stopLeadersThenClose();
+    beginToClose();
     return told;
   }
 
-  private Candidates.Stopping stopLeadersThenClose() {
+  private Closing beginToClose() {
     calls.shutdown().clientCloses();
-    Candidates.Stopping work = calls.candidates().close(null);
-    CompletableFuture<Void> unused = work.done().thenRun(this::beginToClose);
-    return work;
-  }
-
-  private void beginToClose() {
-    if (closing.compareAndSet(false, true)) {
-      calls.close(
-          new Completion<>() {
-            @Override
-            public void succeeded(Boolean done) {
-              end();
-            }
-
-            @Override
-            public void failed(CallFailure failure) {
-              end();
-            }
-          });
-    }
+    Closing closing = new Closing(calls, calls::close, () -> calls.core().work());
+    CompletableFuture<Void> unused = closing.closed().thenRun(this::end);
+    calls.candidates().close(null);
+    return closing;
   }
 
   private void end() {

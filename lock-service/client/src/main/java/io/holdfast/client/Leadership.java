@@ -37,7 +37,7 @@ public final class Leadership implements AutoCloseable {
    * false while the work stops. Never waits.
    */
   public boolean isLeader() {
-    return term == null ? lease.isValid() : term.leadsWith(lease);
+    return (term == null || term.isLeader()) && lease.isValid();
   }
 
   /** Publishes a value for observers, for instance an address; see {@link Lease#publish}. */
@@ -78,7 +78,7 @@ public final class Leadership implements AutoCloseable {
     if (term == null) {
       lease.close();
     } else {
-      term.resignQuietly(lease);
+      term.resignQuietly();
     }
   }
 }

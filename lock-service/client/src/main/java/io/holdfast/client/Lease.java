@@ -11,6 +11,8 @@ import io.holdfast.client.internal.Holding;
 import io.holdfast.client.internal.Ignored;
 import io.holdfast.client.internal.LeaseCore;
 import io.holdfast.client.internal.LocalLease;
+import io.holdfast.client.internal.ScopedWork;
+import io.holdfast.client.internal.work.Workers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -43,6 +45,9 @@ public final class Lease implements AutoCloseable {
   private volatile boolean lapsed;
 
   private volatile RunOutcome outcome = RunOutcome.FAILED;
+
+  /** The work that ends with the release, if the lease is {@link #scoped}. */
+  private volatile @Nullable ScopedWork work;
 
   /** Whether it was released after its loss. Inside the core. */
   private boolean leftLost;
@@ -120,7 +125,10 @@ public final class Lease implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Whether the lock is certainly held now. Never waits. */
+  /**
+   * Whether the lock is certainly held now, and no {@linkplain HoldfastClient#close close} has told
+   * its work to stop. Never waits.
+   */
   public boolean isValid() {
     return !released && core.isValid();
   }
@@ -166,6 +174,48 @@ public final class Lease implements AutoCloseable {
   public Lease share() {
     requireValid();
     return new Lease(calls, calls.<Holding>awaitUninterruptibly(core::share, this::exception));
+  }
+
+  /**
+   * Declares that work runs under this lease until it is released, so that {@linkplain
+   * HoldfastClient#close closing the client} does not free the lock before. For frameworks, which
+   * must then release it on every path, also after a loss. A {@link #share} is not scoped.
+   *
+   * @param thread the thread that runs the work, or null if it is not tied to one
+   * @return this
+   * @throws LeaseLostException if the close came first; start no work
+   */
+  public Lease scoped(@Nullable Thread thread) {
+    ScopedWork begun = core.beginWork(new Workers(thread == null ? List.of() : List.of(thread)));
+    if (begun == null) {
+      throw lost();
+    }
+    ScopedWork former = work;
+    work = begun;
+    if (former != null) {
+      former.end();
+    }
+    if (released) {
+      begun.end();
+    }
+    return this;
+  }
+
+  private void endWork() {
+    ScopedWork running = work;
+    if (running != null) {
+      running.end();
+    }
+  }
+
+  /** Whether a close has told its work to stop before the release. */
+  boolean isStopping() {
+    return core.session().isClosing() && !released && !core.isValid();
+  }
+
+  /** As {@link #isValid}, but also true while its work stops. */
+  boolean stands() {
+    return !released && core.stands();
   }
 
   /**
@@ -422,6 +472,7 @@ public final class Lease implements AutoCloseable {
   private boolean releasedLocally() {
     if (core instanceof LocalLease local && local.releaseLocally()) {
       released = true;
+      endWork();
       return true;
     }
     return false;
@@ -454,7 +505,8 @@ public final class Lease implements AutoCloseable {
       leftLost = true;
       core.leaveLost();
     }
-    lapsed = !core.isValid();
+    endWork();
+    lapsed = !core.stands();
     if (core.attempt() != null) {
       hold().report(outcome);
     }
@@ -559,7 +611,10 @@ public final class Lease implements AutoCloseable {
 
   String whyLost() {
     LeaseCore.Loss loss = core.loss();
-    return loss == null ? "it is not held" : describe(LossReason.of(loss));
+    if (loss == null) {
+      return core.session().isClosing() ? describe(LossReason.CLOSED) : "it is not held";
+    }
+    return describe(LossReason.of(loss));
   }
 
   private static String describe(LossReason reason) {

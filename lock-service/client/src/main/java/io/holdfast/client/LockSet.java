@@ -97,6 +97,12 @@ public final class LockSet {
     call(wait, LockedWork.function(work));
   }
 
+  /** As {@link #run(Duration, LockedAction)}, and waits without a time limit. */
+  public <E extends Exception> void run(LockedAction<? super LeaseGroup, E> work)
+      throws E, InterruptedException {
+    run(DistributedLock.FOR_EVER, work);
+  }
+
   /**
    * As {@link #run}, but only if all locks are free; see {@link DistributedLock#runIfFree}.
    *

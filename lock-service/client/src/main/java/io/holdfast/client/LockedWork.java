@@ -97,23 +97,32 @@ final class LockedWork {
     boolean succeeded;
     try {
       try {
-        result = begin(held, leases, work);
+        result = begin(held, leases, Thread.currentThread(), work);
         succeeded = RETURNED.await(result);
       } finally {
         beforeRelease.run();
       }
     } catch (Throwable thrown) {
-      LeaseLostException lost = new FinalRelease(leases, keep.after(false)).await();
+      LeaseLostException lost = release(leases, keep, false).await();
       if (lost != null) {
         thrown.addSuppressed(lost);
       }
       throw thrown;
     }
-    LeaseLostException lost = new FinalRelease(leases, keep.after(succeeded)).await();
+    LeaseLostException lost = release(leases, keep, succeeded).await();
     if (lost != null) {
       throw Failures.here(lost);
     }
     return result;
+  }
+
+  /** Work that returns after it was told to stop may be unfinished. */
+  private static FinalRelease release(List<Lease> leases, Keep keep, boolean returned) {
+    boolean succeeded = returned;
+    for (Lease lease : leases) {
+      succeeded &= !lease.isStopping();
+    }
+    return new FinalRelease(leases, keep.after(succeeded));
   }
 
   /** The work gets a share of the thread's lease, which outlasts the unlock and reports a loss. */
@@ -143,11 +152,18 @@ final class LockedWork {
     }
   }
 
-  /** Calls the work, unless a lease was lost since the grant. */
+  /**
+   * Calls the work, unless a lease was lost since the grant.
+   *
+   * @param thread see {@link Lease#scoped}
+   */
   private static <L, T extends @Nullable Object, E extends Exception> T begin(
-      L held, List<Lease> leases, LockedFunction<? super L, T, E> work) throws E {
+      L held, List<Lease> leases, @Nullable Thread thread, LockedFunction<? super L, T, E> work)
+      throws E {
     try {
-      leases.forEach(Lease::requireValid);
+      for (Lease lease : leases) {
+        lease.scoped(thread).requireValid();
+      }
     } catch (LeaseLostException lost) {
       leases.forEach(lease -> lease.endsAs(RunOutcome.GIVEN_BACK));
       throw lost;
@@ -199,7 +215,7 @@ final class LockedWork {
       CompletableFuture<T> result) {
     CompletionStage<T> stage;
     try {
-      stage = begin(held, leases, work::apply);
+      stage = begin(held, leases, null, work::apply);
       Objects.requireNonNull(stage, "the work of callAsync returned null instead of a future");
     } catch (Throwable thrown) {
       stage = CompletableFuture.failedFuture(thrown);
@@ -213,7 +229,7 @@ final class LockedWork {
                   if (leases.isEmpty()) {
                     complete(result, ended, failure, null);
                   } else {
-                    new FinalRelease(leases, keep.after(failure == null && ended.succeeded()))
+                    release(leases, keep, failure == null && ended.succeeded())
                         .then(lost -> complete(result, ended, failure, lost));
                   }
                 });

@@ -132,8 +132,9 @@ public final class PeriodLock {
    * Runs the work on this thread if the period is granted. Records a success if the work returns,
    * and a failure if it throws. Work that returns with the thread's interrupt flag set, or that has
    * released its lease, has failed too; that is logged as a warning. The work may call {@link
-   * Lease#giveBack} instead. A skip is logged at level INFO, or as a warning if the period is
-   * superseded.
+   * Lease#giveBack} instead. After a {@linkplain HoldfastClient#close close}, work has failed
+   * unless it calls {@link Lease#succeed}. A skip is logged at level INFO, or as a warning if the
+   * period is superseded.
    *
    * <p>Work that only starts a future has ended when it returns; use {@link #runAsync} for it.
    *
@@ -163,6 +164,12 @@ public final class PeriodLock {
           PeriodWork.run(result, work);
           return result;
         });
+  }
+
+  /** As {@link #run(Duration, LockedAction)}, and stands by without a time limit. */
+  public <E extends Exception> PeriodResult run(LockedAction<? super Lease, E> work)
+      throws E, InterruptedException {
+    return run(DistributedLock.FOR_EVER, work);
   }
 
   /**

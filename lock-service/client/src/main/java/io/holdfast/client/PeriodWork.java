@@ -13,6 +13,9 @@ import java.util.function.Function;
  * end, the release by {@link LockedWork} records a failure.
  */
 final class PeriodWork {
+  private static final String STOPPED =
+      "a close told its work to stop; work that finishes all the same must call succeed()";
+
   private PeriodWork() {}
 
   /**
@@ -35,6 +38,8 @@ final class PeriodWork {
       warnIfFailed(lease);
     } else if (Thread.currentThread().isInterrupted()) {
       warn(lease, "its work was interrupted");
+    } else if (lease.isStopping()) {
+      warn(lease, STOPPED);
     } else {
       lease.succeed();
     }
@@ -54,6 +59,10 @@ final class PeriodWork {
               }
               if (lease.isReleased()) {
                 warnIfFailed(lease);
+                return CompletableFuture.completedStage(granted);
+              }
+              if (lease.isStopping()) {
+                warn(lease, STOPPED);
                 return CompletableFuture.completedStage(granted);
               }
               return lease.succeedAsync().thenApply(recorded -> granted);

@@ -1,11 +1,9 @@
 package io.holdfast.client;
 
-import io.holdfast.api.Reply;
-import io.holdfast.client.internal.Ignored;
+import io.holdfast.client.internal.Completion;
 import io.holdfast.client.internal.SessionCore;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -31,14 +29,14 @@ public final class Session implements AutoCloseable {
     return Duration.ofNanos(core.ttlNanos());
   }
 
-  /** Whether the session certainly lives now. Never waits. */
+  /** Whether the session certainly lives now, and is not closing. Never waits. */
   public boolean isValid() {
-    return core.remainingNanos() > 0;
+    return !remaining().isZero();
   }
 
   /** For how long it certainly lives without a further keep-alive. Never waits. */
   public Duration remaining() {
-    return Duration.ofNanos(Math.max(0, core.remainingNanos()));
+    return Duration.ofNanos(core.isClosing() ? 0 : Math.max(0, core.remainingNanos()));
   }
 
   /** A lock that this session will hold. */
@@ -75,25 +73,16 @@ public final class Session implements AutoCloseable {
     return this;
   }
 
-  /**
-   * Ends the session, frees its locks and withdraws its waits. Waits for the service for the
-   * request timeout at most; if it does not answer, the session ends with its TTL. The work of its
-   * leaders is stopped first, as by {@link HoldfastClient#close}.
-   */
+  /** Ends the session, as {@link HoldfastClient#close} ends each of the client's. */
   @Override
   public void close() {
-    Calls calls = context.calls();
-    Candidates.Stopping work = calls.candidates().close(core);
-    if (!calls.isDoneWithin(work.nanosLeft(), work.done())) {
-      CompletableFuture<Void> unused =
-          work.done().thenRun(() -> calls.inside(() -> core.close(Ignored.INSTANCE)));
-      return;
-    }
-    try {
-      calls.<Reply>awaitUninterruptibly(core::close, Failures::exception);
-    } catch (HoldfastException unheard) {
-      // Documented: it ends with its TTL.
-    }
+    Closing closing =
+        new Closing(
+            context.calls(),
+            done -> core.close(Completion.of(reply -> done.run(), failure -> done.run())),
+            core::work);
+    context.calls().candidates().close(core);
+    closing.await();
   }
 
   @Override

@@ -43,7 +43,7 @@ final class ThreadHolds {
   }
 
   void enter(String lock, Lease lease) {
-    holds.put(key(lock), new Hold(lease));
+    holds.put(key(lock), new Hold(lease.scoped(Thread.currentThread())));
   }
 
   int count(String lock) {

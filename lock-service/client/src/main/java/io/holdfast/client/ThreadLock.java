@@ -31,6 +31,12 @@ public interface ThreadLock extends Lock {
     call(wait, LockedWork.function(work));
   }
 
+  /** As {@link #run(Duration, LockedAction)}, and waits without a time limit. */
+  default <E extends Exception> void run(LockedAction<? super Lease, E> work)
+      throws E, InterruptedException {
+    run(DistributedLock.FOR_EVER, work);
+  }
+
   /** As {@link #run}, with a result; see {@link DistributedLock#call}. */
   default <T extends @Nullable Object, E extends Exception> T call(
       Duration wait, LockedFunction<? super Lease, T, E> work) throws E, InterruptedException {

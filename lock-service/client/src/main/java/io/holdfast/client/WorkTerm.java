@@ -4,7 +4,8 @@ import io.holdfast.api.Reply;
 import io.holdfast.client.internal.ClientLog;
 import io.holdfast.client.internal.Ignored;
 import io.holdfast.client.internal.LeaseCore;
-import io.holdfast.client.internal.work.WorkThreads;
+import io.holdfast.client.internal.ScopedWork;
+import io.holdfast.client.internal.work.Workers;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +24,16 @@ import org.jspecify.annotations.Nullable;
  * <p>The term itself and each call of the work count as one step in progress. The thread that ends
  * the last step stops the work. Neither the work nor the core is called under the monitor.
  */
-final class WorkTerm implements Term {
+final class WorkTerm {
+  /** What the candidate does after a term. */
+  enum Next {
+    CAMPAIGN,
+    /** The term was resigned, which work may do whenever it fails. */
+    CAMPAIGN_AT_LIMITED_RATE,
+    BACK_OFF,
+    CLOSE
+  }
+
   private interface Call {
     void run() throws Exception;
   }
@@ -41,19 +51,13 @@ final class WorkTerm implements Term {
   /** The threads that are in a call of the work. */
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
-  private final CompletableFuture<Boolean> vacated = new CompletableFuture<>();
+  private final ScopedWork scope;
   private final CompletableFuture<Next> stopped = new CompletableFuture<>();
   private final CompletableFuture<Reply> released = new CompletableFuture<>();
   private volatile @Nullable End end;
 
   /** Whether {@link #isLeader} has been false, as it is for a moment after a system suspend. */
   private volatile boolean doubted;
-
-  /** See {@link TermWork#isSupervised}. */
-  private volatile boolean supervised = true;
-
-  private volatile boolean resignsAtOnce;
-  private volatile String slowStopAdvice = "";
 
   /** Guarded by this, as the next two. At first, the term and its preparation. */
   private int steps = 2;
@@ -66,18 +70,20 @@ final class WorkTerm implements Term {
     this.won = won;
     this.hold = new Lease(calls, won);
     this.factory = factory;
+    this.scope =
+        Objects.requireNonNull(
+            won.beginWork(new Workers(threads)), "a closing session has no waits");
     this.background = calls.callbacks()::alarm;
   }
 
-  @Override
-  public void begin(Consumer<Next> over) {
+  /** Inside the core, as is the one call of {@code over}. */
+  void begin(Consumer<Next> over) {
     won.onEnd(
         () -> {
           if (isLost()) {
             background.execute(() -> end(Next.CAMPAIGN, Runnable::run, true));
             // The service may still have the hold. Deposed work gets a TTL to stop.
             calls.later(won.session().ttlNanos(), () -> hold.release(0, Ignored.INSTANCE));
-            vacated.complete(true);
           }
           CompletableFuture<Void> unused = stopped.thenAccept(over);
         });
@@ -89,15 +95,7 @@ final class WorkTerm implements Term {
         () -> {
           Lease lease = new Lease(calls, won, this::leaseReleased);
           TermWork work = factory.apply(new Leadership(lease, this), this);
-          supervised = work.isSupervised();
-          resignsAtOnce = work.resignsAtOnce();
-          slowStopAdvice = work.slowStopAdvice();
-          Call scheduling = () -> work.schedule(() -> start(work));
-          if (supervised) {
-            scheduling.run();
-          } else {
-            calls.callbacks().complete(() -> call(scheduling));
-          }
+          work.schedule(() -> start(work));
         });
     stepEnded(Runnable::run);
   }
@@ -124,7 +122,7 @@ final class WorkTerm implements Term {
 
   private synchronized void startEnded() {
     starting = null;
-    if (end != null && supervised) {
+    if (end != null) {
       boolean unused = Thread.interrupted(); // It must not cut the stop short.
     }
   }
@@ -158,8 +156,7 @@ final class WorkTerm implements Term {
     }
   }
 
-  @Override
-  public boolean isLeader() {
+  boolean isLeader() {
     boolean leads = end == null && won.isValid();
     if (!leads) {
       doubted = true;
@@ -170,51 +167,21 @@ final class WorkTerm implements Term {
   /** Inside the core. */
   private void leaseReleased() {
     doubted = true;
-    if (resignsAtOnce) {
-      // That leaves the work's lease as the last user, whose caller gets the answer.
-      hold.release(0, Ignored.INSTANCE);
-    }
     background.execute(this::beginResignation);
   }
 
-  /** What the work's {@link Leadership} says. */
-  boolean leadsWith(Lease lease) {
-    return (!supervised || isLeader()) && lease.isValid();
+  void resign(Lease lease) {
+    if (isLost()) {
+      throw lease.lost();
+    }
+    resignQuietly();
   }
 
   /** The wait for the work is limited, because its stop may be waiting for the caller. */
-  void resign(Lease lease) {
-    if (resignsAtOnce) {
-      resignBy(lease::release);
-    } else if (supervised) {
-      if (isLost()) {
-        throw lease.lost();
-      }
-      resignQuietly(lease);
-    } else if (!lease.isReleased()) {
-      resignBy(lease::release);
-      if (canBeAwaited() && calls.isDoneWithin(stopNanosLeft(), stopped)) {
-        Calls.join(released);
-      }
-    }
-  }
-
-  void resignQuietly(Lease lease) {
-    resignBy(lease::close);
-    if (!resignsAtOnce && canBeAwaited() && !isLost()) {
+  void resignQuietly() {
+    beginResignation();
+    if (canBeAwaited() && !isLost()) {
       calls.awaitBriefly(released);
-    }
-  }
-
-  /** Unsupervised work is not interrupted, so the end of its lease may be all that it sees. */
-  private void resignBy(Runnable releaseOfLease) {
-    boolean releases = !supervised || resignsAtOnce;
-    // A release ends the term too, but on another thread, which would cancel the caller.
-    if (!releases || threads.contains(Thread.currentThread())) {
-      beginResignation();
-    }
-    if (releases) {
-      releaseOfLease.run();
     }
   }
 
@@ -224,11 +191,15 @@ final class WorkTerm implements Term {
 
   private void beginResignation() {
     boolean byWork = threads.contains(Thread.currentThread());
-    end(supervised ? Next.CAMPAIGN_AT_LIMITED_RATE : Next.CAMPAIGN, background, !byWork);
+    end(Next.CAMPAIGN_AT_LIMITED_RATE, background, !byWork);
   }
 
-  @Override
-  public void end(Executor stopper) {
+  /**
+   * Ends the term voluntarily, unless it has ended.
+   *
+   * @param stopper runs the application's code that is due now
+   */
+  void end(Executor stopper) {
     end(Next.CLOSE, stopper, true);
   }
 
@@ -245,7 +216,7 @@ final class WorkTerm implements Term {
         return false;
       }
       end = new End(reason, next, calls.nanoTime());
-      if (starting != null && supervised) {
+      if (starting != null) {
         starting.interrupt();
       }
       cancelled = cancel && starting != null ? started : null;
@@ -305,8 +276,8 @@ final class WorkTerm implements Term {
     calls.inside(
         () -> {
           hold.release(0, Calls.completing(released, hold::exception));
+          scope.end();
           stopped.complete(next);
-          vacated.complete(true);
         });
   }
 
@@ -314,41 +285,30 @@ final class WorkTerm implements Term {
     if (!stopped.isDone()) {
       log(
           Level.ERROR,
-          "has not stopped %d ms after the end of its term. Until it does, %s; restart this process if the work hangs%s"
+          "has not stopped %d ms after the end of its term. Until it does, %s; restart this process if the work hangs"
               .formatted(
                   calls.requestTimeoutNanos() / 1_000_000,
-                  won.isHeld() ? "no other instance can lead" : "this instance does not campaign",
-                  won.isHeld() && !slowStopAdvice.isEmpty() ? ". " + slowStopAdvice : ""),
+                  won.isHeld() ? "no other instance can lead" : "this instance does not campaign"),
           null);
     }
   }
 
-  @Override
-  public void awaitRelease() {
+  /** Waits for the work and the release, within {@link #stopNanosLeft}. */
+  void awaitRelease() {
     if (canBeAwaited()) {
       calls.isDoneWithin(stopNanosLeft(), released);
     }
   }
 
-  @Override
-  public CompletableFuture<?> vacate() {
-    if (!supervised) {
-      return CompletableFuture.allOf();
-    }
-    end(background);
-    return canBeAwaited() ? vacated : CompletableFuture.allOf();
-  }
-
-  @Override
-  public long stopNanosLeft() {
+  /** How much longer a caller should wait for the work of a term that has ended. */
+  private long stopNanosLeft() {
     End how = end;
     long spentNanos = how == null ? 0 : calls.nanoTime() - how.atNanos();
     return Math.max(0, calls.requestTimeoutNanos() - spentNanos);
   }
 
   private boolean canBeAwaited() {
-    return CurrentLease.of(won.lock()).filter(it -> it.token() == won.token()).isEmpty()
-        && threads.stream().allMatch(WorkThreads::canBeAwaited);
+    return !Closing.isOwn(scope) && scope.workers().canBeAwaited();
   }
 
   private void log(Level level, String what, @Nullable Throwable thrown) {

@@ -23,10 +23,11 @@ class RunEndTest {
   private static final Reply GRANTED =
       new Reply.Granted(
           "x", 4, SESSION, 100, false, null, false, new Attempt(PERIOD.toEpochMilli(), 1));
+  private static final Reply REFUSED = Reply.Failed.of(ErrorCode.UNAUTHORIZED, "expired");
 
   private final Script script = new Script();
-  private final PeriodLock job =
-      script.client("a:1").lock("x").oncePer(JobPeriod.beginningAt(PERIOD));
+  private final HoldfastClient client = script.client("a:1");
+  private final PeriodLock job = client.lock("x").oncePer(JobPeriod.beginningAt(PERIOD));
 
   private Lease granted() {
     CompletableFuture<PeriodResult> asked = job.acquireAsync(Duration.ZERO);
@@ -84,6 +85,45 @@ class RunEndTest {
     script.line().answer(Request.GetLock.class, Reply.Failed.of(ErrorCode.FORBIDDEN, "no"));
 
     assertFails(success, OutcomeUnknownException.class);
+  }
+
+  private CompletableFuture<Void> closeWithARefusedSuccess() {
+    CompletableFuture<Void> unused = granted().succeedAsync();
+    CompletableFuture<Void> closed = client.closeAsync();
+    script.line().answer(Request.Release.class, REFUSED);
+    return closed;
+  }
+
+  @Test
+  void aClosingClientRetriesWhileItsCredentialsAreRefused() {
+    CompletableFuture<Void> closed = closeWithARefusedSuccess();
+    script.advanceMillis(500);
+    assertThat(script.line().all(Request.CloseSession.class)).isEmpty();
+    assertThat(script.line().all(Request.Release.class)).hasSize(3);
+    assertThat(sent()).isEqualTo(RunOutcome.SUCCEEDED);
+    script.line().answer(Request.Release.class, new Reply.Released("x"));
+
+    script.line().answer(Request.CloseSession.class, REFUSED);
+    script.advanceMillis(500);
+    assertThat(closed).isNotDone();
+    script.line().answer(Request.CloseSession.class, new Reply.SessionClosed(SESSION));
+    assertThat(closed).isCompleted();
+  }
+
+  @Test
+  void refusalsDelayACloseByTheRequestTimeoutAtMost() {
+    CompletableFuture<Void> closed = closeWithARefusedSuccess();
+    var line = script.line();
+    int refused = line.all(Request.Release.class).size();
+    for (int millis = 0; millis < 10_000; millis += 50) {
+      script.advanceMillis(50);
+      if (line.all(Request.Release.class).size() > refused) {
+        refused++;
+        line.answer(Request.Release.class, REFUSED);
+      }
+    }
+    assertThat(closed).isCompleted();
+    assertThat(line.all(Request.CloseSession.class)).isEmpty();
   }
 
   @Test

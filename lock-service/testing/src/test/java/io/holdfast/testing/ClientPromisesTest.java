@@ -71,7 +71,12 @@ class ClientPromisesTest {
             .map(text -> text.split("\n\n|\n##|\n```", -1)[0].replaceAll("\\s+", " "))
             .toList();
     List<String> quotes =
-        Stream.of(ClientPromisesTest.class, LockedWorkTest.class, KeepForTest.class, LeadTest.class)
+        Stream.of(
+                ClientPromisesTest.class,
+                LockedWorkTest.class,
+                KeepForTest.class,
+                LeadTest.class,
+                CloseTest.class)
             .flatMap(test -> Arrays.stream(test.getDeclaredMethods()))
             .flatMap(method -> Stream.ofNullable(method.getAnnotation(Promise.class)))
             .flatMap(promise -> Arrays.stream(promise.value()))

@@ -208,8 +208,7 @@ class LeadTest {
   }
 
   @Test
-  @Promise("and so does work that itself closes the client")
-  void workThatClosesTheClientDoesNotWaitForItself() {
+  void workThatClosesTheClientKeepsItsLockAndDoesNotWaitForItself() {
     election.lead(
         me -> {
           standby();
@@ -217,7 +216,7 @@ class LeadTest {
           events.add("closed");
         },
         me -> {});
-    assertThat(events).containsExactly("standby starts", "closed");
+    assertThat(events).containsExactly("closed", "standby starts");
   }
 
   @Test
@@ -279,30 +278,41 @@ class LeadTest {
   }
 
   @Test
-  void standKeepsLeadingAfterAnExceptionAndNamesTheRemedy() {
+  void theStopHasAValidLeaseWhileTheClientCloses() {
+    election.lead(me -> {}, me -> events.add("valid: " + me.lease().isValid()));
+    client.close();
+    assertThat(events).containsExactly("valid: true");
+  }
+
+  @Test
+  void aCallbackOfStandThatThrowsHandsOver() {
     Candidate candidate =
         election.stand(
             me -> {
-              me.onLost(why -> events.add("lost"));
               throw new IllegalStateException();
             });
     standby();
-    assertThat(candidate.isLeader()).isTrue();
-    assertThat(log).singleElement().asString().contains("SEVERE", "threw", "use lead()");
-    candidate.close();
+    assertThat(candidate.isLeader()).isFalse();
     assertThat(events).containsExactly("standby starts");
   }
 
   @Test
-  void standNamesTheRemedyIfItWinsWhileItsCallbackRuns() {
-    Candidate candidate =
-        election.stand(
-            me -> {
-              if (me.token() == 1) {
-                me.resign();
-              }
-            });
-    assertThat(candidate.isLeader()).isTrue();
-    assertThat(log).singleElement().asString().contains("SEVERE", "still runs", "use lead()");
+  void standReleasesOnlyAfterItsCallbackHasReturned() {
+    election.stand(
+        me -> {
+          if (me.token() == 1) {
+            standby();
+            me.resign();
+            events.add("returns");
+          }
+        });
+    assertThat(events).containsExactly("returns", "standby starts");
+  }
+
+  @Test
+  void standReportsTheCloseOfItsClientAsALoss() {
+    election.stand(me -> me.onLost(why -> events.add(why.name())));
+    client.close();
+    assertThat(events).containsExactly("CLOSED");
   }
 }

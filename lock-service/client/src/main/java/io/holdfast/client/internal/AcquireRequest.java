@@ -486,6 +486,14 @@ final class AcquireRequest implements Completion<Reply> {
     }
   }
 
+  /** Abandons the request, and reports why to a caller that still waits. */
+  void withdraw(CallFailure why) {
+    if (hasCaller) {
+      abandon();
+      acquisition.ended(session, new Outcome.Failed(why));
+    }
+  }
+
   /** The session is closing. A period that it may be granted must be given back. */
   void leaveTo(SessionClosing closing) {
     if (wish.period() == null) {

@@ -191,7 +191,7 @@ public final class Acquisition {
       succeed(answered.leases());
     } else if (outcome instanceof Outcome.Failed failed) {
       retryOrFail(session, failed.failure());
-    } else if (session.hasEnded()) {
+    } else if (session.takesNoCalls()) {
       retryOrFail(
           session, CallFailure.sessionLost("the session ended before the lock was granted"));
     } else if (state == State.OVERDUE) {
@@ -206,7 +206,7 @@ public final class Acquisition {
     // An acquire holds nothing yet, so it can move to the session that replaces a lost one.
     SessionCore next = failure.kind() == CallFailure.Kind.SESSION_LOST ? session() : session;
     boolean canRetry =
-        nanosLeft() > 0 && !client.isClosed() && (ownSession == null || !ownSession.hasEnded());
+        nanosLeft() > 0 && !client.isClosed() && (ownSession == null || !ownSession.takesNoCalls());
     if (next != session) {
       sendWhenOpen(next);
     } else if (canRetry && waitsThrough(failure)) {

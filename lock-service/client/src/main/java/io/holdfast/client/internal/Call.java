@@ -91,8 +91,11 @@ final class Call {
   }
 
   boolean insistsAfter(Reply.Failed failed) {
-    return insisting
-        && (failed.error() == ErrorCode.UNAUTHORIZED || failed.error() == ErrorCode.FORBIDDEN);
+    return insisting && refusesCredentials(failed);
+  }
+
+  static boolean refusesCredentials(Reply.Failed failed) {
+    return failed.error() == ErrorCode.UNAUTHORIZED || failed.error() == ErrorCode.FORBIDDEN;
   }
 
   /** Reports to the caller that the outcome may stay unknown for long. */

@@ -142,6 +142,10 @@ public final class ClientCore implements Link.Owner {
 
   /** Sends a request without a session, repeatedly until it has an answer. */
   public void call(Request request, Completion<Reply> completion) {
+    if (closed) {
+      completion.failed(CallFailure.closed());
+      return;
+    }
     boolean effect =
         request instanceof Request.ForceRelease
             || request instanceof Request.Forget
@@ -201,6 +205,11 @@ public final class ClientCore implements Link.Owner {
     link.renew();
   }
 
+  /** The work that runs under the holds of its sessions. */
+  public List<ScopedWork> work() {
+    return sessions.stream().flatMap(session -> session.work().stream()).toList();
+  }
+
   /** Closes all sessions, then the connection; completes when the service knows or time is over. */
   public void close(Runnable done) {
     if (closed) {
@@ -208,6 +217,7 @@ public final class ClientCore implements Link.Owner {
       return;
     }
     closed = true;
+    shared.clear();
     stopStandbys(CallFailure.closed());
     List<SessionCore> closing = new ArrayList<>(sessions);
     Countdown countdown =

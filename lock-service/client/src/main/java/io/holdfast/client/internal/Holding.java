@@ -4,6 +4,7 @@ import io.holdfast.api.Attempt;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.Reply;
 import io.holdfast.client.internal.LeaseCore.Loss;
+import io.holdfast.client.internal.work.Workers;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,8 @@ public sealed interface Holding permits LeaseCore, LocalLease {
 
   boolean isValid();
 
+  boolean stands();
+
   long remainingNanos();
 
   boolean isHeld();
@@ -41,6 +44,8 @@ public sealed interface Holding permits LeaseCore, LocalLease {
   void onEnd(Runnable watcher);
 
   void usedBy(Object handle);
+
+  @Nullable ScopedWork beginWork(Workers workers);
 
   void share(Completion<Holding> completion);
 

@@ -7,6 +7,7 @@ import io.holdfast.api.LockMode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RunOutcome;
+import io.holdfast.client.internal.work.Workers;
 import io.holdfast.client.spi.ClientRuntime.Cancellable;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -78,6 +79,12 @@ public final class LeaseCore implements Holding {
   /** Whether it is lost although the service may still have its hold. */
   private boolean unconfirmed;
 
+  /** The work that runs under the hold; null before the first. Guarded by this. */
+  private @Nullable List<ScopedWork> work;
+
+  /** Whether the closing session leaves it valid, because its work is stopped in another way. */
+  private volatile boolean staysValid;
+
   private @Nullable Loss lossWhileReleasing;
   private volatile @Nullable WeakReference<Object> user;
   private @Nullable List<Runnable> atRiskListeners;
@@ -144,6 +151,69 @@ public final class LeaseCore implements Holding {
     if (claimRun()) {
       closing.giveBack(grant, owner);
     }
+  }
+
+  /**
+   * Keeps a closing session from freeing the hold, until the work ends. Any thread.
+   *
+   * @return null if the close came first
+   */
+  @Override
+  public synchronized @Nullable ScopedWork beginWork(Workers workers) {
+    if (session.isClosing()) {
+      return null;
+    }
+    if (work == null) {
+      work = new ArrayList<>(1);
+    }
+    ScopedWork begun = new ScopedWork(this, workers);
+    work.add(begun);
+    return begun;
+  }
+
+  void endWork(ScopedWork ended) {
+    synchronized (this) {
+      if (work != null) {
+        work.remove(ended);
+      }
+    }
+    session.reviewDrain();
+  }
+
+  synchronized List<ScopedWork> work() {
+    return work == null ? List.of() : List.copyOf(work);
+  }
+
+  /** The lease stays valid in a closing session, for as long as its work runs. */
+  public void stayValidWhileClosing() {
+    staysValid = true;
+  }
+
+  /** Whether its work has to stop, because the session is closing. Any thread. */
+  private boolean isStopping() {
+    return session.isClosing() && !staysValid;
+  }
+
+  /** Reports the close to the listeners as a loss, although the hold stands. */
+  void stopWork() {
+    if (isStopping()) {
+      tellListeners(Loss.CLOSED);
+    }
+  }
+
+  /** The session is closing, and no work runs under the hold. Its other users lose it. */
+  void free() {
+    if (state == State.RELEASED) {
+      return;
+    }
+    unconfirmed = false;
+    session.leases().remove(this);
+    RunOutcome success = outcome == RunOutcome.SUCCEEDED ? outcome : null;
+    Release.Terms last =
+        new Release.Terms(
+            keepMillis, claimRun() ? RunOutcome.GIVEN_BACK : success, null, attempt != null);
+    session.release(grant, owner, waiter, last, Ignored.INSTANCE);
+    lost(Loss.CLOSED);
   }
 
   /** The period that it was granted for, or null. Any thread. */
@@ -262,12 +332,22 @@ public final class LeaseCore implements Holding {
     return remainingNanos() > 0;
   }
 
+  /** As {@link #isValid}, but also true while its work stops in a closing session. Any thread. */
+  @Override
+  public boolean stands() {
+    return heldNanos() > 0;
+  }
+
   /**
-   * For how long it is certainly held without a further keep-alive; 0 if it is not held. Any
-   * thread.
+   * For how long it is certainly held without a further keep-alive; 0 if it is not held, or if its
+   * work has to stop. Any thread.
    */
   @Override
   public long remainingNanos() {
+    return isStopping() ? 0 : heldNanos();
+  }
+
+  private long heldNanos() {
     if (state != State.HELD) {
       return 0;
     }
@@ -331,6 +411,11 @@ public final class LeaseCore implements Holding {
     return loss;
   }
 
+  /** What its listeners are told, or null. */
+  @Nullable Loss reportedLoss() {
+    return state == State.HELD && isStopping() ? Loss.CLOSED : loss;
+  }
+
   /** Adds a listener for danger; calls it at once if the lease is in danger. */
   @Override
   public void onAtRisk(Runnable listener) {
@@ -348,7 +433,7 @@ public final class LeaseCore implements Holding {
   /** Adds a listener for the loss; calls it at once if the lease is lost. */
   @Override
   public void onLost(Consumer<Loss> listener) {
-    Loss known = loss;
+    Loss known = reportedLoss();
     if (known != null) {
       listener.accept(known);
     } else if (state == State.HELD) {
@@ -437,7 +522,7 @@ public final class LeaseCore implements Holding {
 
   /** The service confirms nothing, so only a valid lease may report success. */
   void releasedWithoutMessage(Completion<Reply> completion) {
-    if (state == State.RELEASED || isValid()) {
+    if (state == State.RELEASED || stands()) {
       completion.succeeded(new Reply.Released(lock()));
     } else {
       completion.failed(notHeld());
@@ -530,14 +615,21 @@ public final class LeaseCore implements Holding {
     } else if (state == State.RELEASED) {
       lossWhileReleasing = why;
     }
-    while (state == State.LOST && lossListeners != null && !lossListeners.isEmpty()) {
-      lossListeners.get(0).accept(why);
-      lossListeners.remove(0);
+    if (state == State.LOST) {
+      tellListeners(why);
     }
     ended();
   }
 
+  private void tellListeners(Loss why) {
+    while (lossListeners != null && !lossListeners.isEmpty()) {
+      lossListeners.get(0).accept(why);
+      lossListeners.remove(0);
+    }
+  }
+
   private void ended() {
+    session.reviewDrain();
     if (holdTimer != null) {
       holdTimer.cancel();
       holdTimer = null;

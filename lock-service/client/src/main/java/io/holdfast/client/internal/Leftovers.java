@@ -56,7 +56,7 @@ final class Leftovers {
     }
   }
 
-  void sessionEnded() {
+  void resumeAll() {
     while (!waits.isEmpty()) {
       waits.values().iterator().next().get(0).resume();
     }

@@ -3,6 +3,7 @@ package io.holdfast.client.internal;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.Reply;
 import io.holdfast.client.internal.LeaseCore.Loss;
+import io.holdfast.client.internal.work.Workers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -66,6 +67,11 @@ public final class LocalLease implements Holding {
   }
 
   @Override
+  public boolean stands() {
+    return !released && core.stands();
+  }
+
+  @Override
   public long remainingNanos() {
     return released ? 0 : core.remainingNanos();
   }
@@ -95,7 +101,7 @@ public final class LocalLease implements Holding {
 
   @Override
   public void onLost(Consumer<Loss> listener) {
-    Loss known = loss();
+    Loss known = released ? null : core.reportedLoss();
     if (known != null) {
       listener.accept(known);
     } else if (!released) {
@@ -121,6 +127,11 @@ public final class LocalLease implements Holding {
   @Override
   public void usedBy(Object handle) {
     // A weak reference for each use would cost more than the use itself.
+  }
+
+  @Override
+  public @Nullable ScopedWork beginWork(Workers workers) {
+    return core.beginWork(workers);
   }
 
   @Override

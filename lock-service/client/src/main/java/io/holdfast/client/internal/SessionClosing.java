@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * as lost, so <b>whatever must end differently is settled first</b>: a pending release that keeps
  * its lock or ends a run, and every period that the application has not received.
  *
- * <p>All requests share one timeout. If one gets no answer, the session ends with its TTL.
+ * <p>All requests share one timeout. If one gets no answer in it, or its credentials are refused
+ * throughout, the session ends with its TTL.
  */
 final class SessionClosing {
   private final SessionCore session;
@@ -131,6 +132,25 @@ final class SessionClosing {
   }
 
   private void submit(Supplier<Request> request, Completion<Reply> answer) {
-    link.submit(new Call(request, true, startedNanos, timeoutNanos, answer));
+    attempt(request, answer, 1);
+  }
+
+  /** Refused credentials are retried, because they may be renewed. */
+  private void attempt(Supplier<Request> request, Completion<Reply> answer, int number) {
+    Consumer<CallFailure> retryIfRefused =
+        failure -> {
+          if (!Call.refusesCredentials(failure.detail())) {
+            answer.failed(failure);
+            return;
+          }
+          long pauseNanos = session.backoffNanos(number);
+          if (session.nanoTime() + pauseNanos - startedNanos < timeoutNanos) {
+            session.schedule(pauseNanos, () -> attempt(request, answer, number + 1));
+          } else {
+            answer.failed(CallFailure.unavailable(failure.detail().message()));
+          }
+        };
+    Completion<Reply> response = Completion.of(answer::succeeded, retryIfRefused);
+    link.submit(new Call(request, true, startedNanos, timeoutNanos, response));
   }
 }

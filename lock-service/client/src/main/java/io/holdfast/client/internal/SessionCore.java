@@ -36,6 +36,8 @@ public final class SessionCore {
   /** The part of the TTL by which the client gives up before the service may. */
   private static final int MARGIN_PARTS_PER_TTL = 20;
 
+  private static final CallFailure CLOSED = CallFailure.sessionLost("the session was closed");
+
   private enum State {
     OPENING,
     OPEN,
@@ -71,6 +73,13 @@ public final class SessionCore {
   private volatile long wallAheadThenNanos;
 
   private volatile boolean alive;
+
+  /** Whether {@link #close} was called. From then on no wait and no work begins. */
+  private volatile boolean closeCalled;
+
+  /** Null unless work was running at the close. */
+  private volatile @Nullable SessionDrain drain;
+
   private boolean atRisk;
   private boolean closesWhenIdle;
   private boolean idleAtKeepAlive;
@@ -135,6 +144,16 @@ public final class SessionCore {
     return state == State.ENDED;
   }
 
+  /** Whether the application has closed it. It may still live for its work. Any thread. */
+  public boolean isClosing() {
+    return closeCalled;
+  }
+
+  /** Whether it has ended or is closing. */
+  public boolean takesNoCalls() {
+    return closeCalled || hasEnded();
+  }
+
   /** Adds a listener for the end of the session; calls it at once if the session has ended. */
   public void onLost(Consumer<CallFailure> watcher) {
     if (state == State.ENDED) {
@@ -191,6 +210,10 @@ public final class SessionCore {
 
   /** Calls the completion when the session is open, or has failed to open. */
   public void whenOpen(Completion<SessionCore> completion) {
+    if (closeCalled && !hasEnded()) {
+      completion.failed(CLOSED);
+      return;
+    }
     switch (state) {
       case OPENING -> waitingForOpen.add(completion);
       case OPEN -> completion.succeeded(this);
@@ -447,14 +470,47 @@ public final class SessionCore {
       @Nullable String waiter,
       Release.Terms terms,
       Completion<Reply> completion) {
-    holds.release(new Release(this, grant, owner, waiter, terms, completion));
+    SessionDrain draining = drain;
+    Completion<Reply> caller = draining == null ? completion : draining.awaiting(completion);
+    holds.release(new Release(this, grant, owner, waiter, terms, caller));
+  }
+
+  /** The work that runs under its holds. */
+  public List<ScopedWork> work() {
+    return leases.all().stream().flatMap(hold -> hold.work().stream()).toList();
+  }
+
+  /** Withdraws its waits, and ends the session when {@linkplain SessionDrain no work} runs. */
+  public void close(Completion<Reply> completion) {
+    closeCalled = true; // First, so that work either is listed below or does not begin.
+    SessionDrain draining = drain;
+    if (draining != null) {
+      draining.add(completion);
+      draining.reviewSoon();
+    } else if (work().isEmpty()) {
+      closeNow(completion);
+    } else {
+      draining = new SessionDrain(this, runtime::execute);
+      drain = draining;
+      draining.add(completion);
+      waits.failAll(CLOSED);
+      leftovers.resumeAll();
+      draining.start();
+    }
+  }
+
+  /** Work or a hold has ended. Any thread. */
+  void reviewDrain() {
+    SessionDrain draining = drain;
+    if (draining != null) {
+      draining.reviewSoon();
+    }
   }
 
   /** Ends the session here at once, and {@linkplain SessionClosing then} at the service. */
-  public void close(Completion<Reply> completion) {
-    CallFailure closed = CallFailure.sessionLost("the session was closed");
+  void closeNow(Completion<Reply> completion) {
     if (state != State.OPEN) {
-      end(Loss.CLOSED, closed);
+      end(Loss.CLOSED, CLOSED);
       completion.succeeded(new Reply.SessionClosed(Math.max(1, id)));
       return;
     }
@@ -463,7 +519,7 @@ public final class SessionCore {
     holds.leaveTo(closing);
     leases.all().forEach(lease -> lease.leaveTo(closing));
     waits.leaveTo(closing);
-    end(Loss.CLOSED, closed);
+    end(Loss.CLOSED, CLOSED);
     closing.start();
   }
 
@@ -517,7 +573,7 @@ public final class SessionCore {
     }
     waits.clear();
     sequence.failAll(endedBy);
-    leftovers.sessionEnded();
+    leftovers.resumeAll();
     while (!waitingForOpen.isEmpty()) {
       waitingForOpen.element().failed(endedBy);
       waitingForOpen.remove();

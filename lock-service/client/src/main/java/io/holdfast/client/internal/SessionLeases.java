@@ -38,6 +38,10 @@ final class SessionLeases {
     leases.remove(lease);
   }
 
+  boolean contains(LeaseCore lease) {
+    return leases.contains(lease);
+  }
+
   void addCached(Grant grant, CachedHold hold) {
     cached.put(grant, hold);
   }

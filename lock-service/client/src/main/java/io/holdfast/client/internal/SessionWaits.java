@@ -29,6 +29,10 @@ final class SessionWaits {
     requests.clear();
   }
 
+  void failAll(CallFailure why) {
+    List.copyOf(requests.values()).forEach(it -> it.withdraw(why));
+  }
+
   void leaveTo(SessionClosing closing) {
     requests.values().forEach(it -> it.leaveTo(closing));
   }

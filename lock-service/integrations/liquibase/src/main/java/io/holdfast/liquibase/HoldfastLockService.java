@@ -2,7 +2,9 @@ package io.holdfast.liquibase;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseGroup;
+import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.LockInfo;
 import io.holdfast.client.LossReason;
 import java.sql.Connection;
@@ -163,9 +165,13 @@ public final class HoldfastLockService implements LockService {
     HOLDS.put(database(), new Hold(leases.get(), access, onConnection));
     boolean ready = false;
     try {
-      leases.get().leases().forEach(lease -> lease.onLost(this::cutConnection));
+      for (Lease lease : leases.get().leases()) {
+        lease.scoped(Thread.currentThread()).onLost(this::cutConnection);
+      }
       ready = prepare(onConnection, wait.minusNanos(System.nanoTime() - began));
       return ready;
+    } catch (LeaseLostException closed) {
+      throw new LockException("The client was closed before the migration began", closed);
     } finally {
       if (!ready) {
         releaseLock();

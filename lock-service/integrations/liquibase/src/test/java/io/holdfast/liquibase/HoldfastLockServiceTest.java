@@ -111,6 +111,20 @@ class HoldfastLockServiceTest {
   }
 
   @Test
+  void closingTheClientAbortsAMigrationBeforeItsLockIsFreed() {
+    AtomicInteger holdersAfterClose = new AtomicInteger();
+    Runnable closes =
+        () -> {
+          first.close();
+          holdfast.advance(Duration.ofMinutes(1));
+          holdersAfterClose.set(lock().holders().size());
+        };
+    assertThatThrownBy(new Deployment(first, closes)::run).isInstanceOf(CompletionException.class);
+    assertThat(holdersAfterClose).hasValue(1);
+    assertThat(lock().holders()).isEmpty();
+  }
+
+  @Test
   void theNextDeploymentGoesOnSoonAfterTheFirstHasDied() throws Exception {
     Runnable dies =
         () -> {

@@ -30,7 +30,7 @@ final class LeaseLock extends AbstractSimpleLock {
 
   static SimpleLock begin(LockConfiguration configuration, Lease lease, long fromNanos) {
     try {
-      lease.endAfter(configuration.getLockAtMostFor());
+      lease.scoped(Thread.currentThread()).endAfter(configuration.getLockAtMostFor());
     } catch (RuntimeException failed) {
       lease.close();
       throw failed;
@@ -48,6 +48,7 @@ final class LeaseLock extends AbstractSimpleLock {
     } catch (LeaseLostException lost) {
       // ShedLock does not unlock a lock whose extension failed.
       scope.close();
+      lease.close();
       return Optional.empty();
     }
   }
@@ -61,7 +62,8 @@ final class LeaseLock extends AbstractSimpleLock {
     } catch (LeaseLostException lost) {
       LOG.log(
           Level.WARNING,
-          "the job continued without its lock, possibly concurrently with another run: "
+          "the job outlasted its lease; unless the client was closed, it may have overlapped with"
+              + " another run: "
               + lost.getMessage());
     }
   }

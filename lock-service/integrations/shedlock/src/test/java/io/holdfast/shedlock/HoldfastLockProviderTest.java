@@ -50,6 +50,20 @@ class HoldfastLockProviderTest {
   }
 
   @Test
+  void aJobKeepsItsLockWhileItsClientClosesAndForLockAtLeastFor() {
+    SimpleLock running = provider.lock(report()).orElseThrow();
+    CompletableFuture<Void> closed = client.closeAsync();
+    holdfast.advance(Duration.ofMinutes(1));
+    assertThat(other.lock(report())).isEmpty();
+    running.extend(HOUR, Duration.ofMinutes(10)).orElseThrow().unlock();
+    assertThat(closed).isCompleted();
+    holdfast.advance(Duration.ofMinutes(9));
+    assertThat(other.lock(report())).isEmpty();
+    holdfast.advance(Duration.ofMinutes(2));
+    other.lock(report()).orElseThrow().unlock();
+  }
+
+  @Test
   void onlyARunThatFindsItsLockTakenCountsAsSkipped() {
     SimpleLock held = provider.lock(report()).orElseThrow();
     assertThat(other.lock(report())).isEmpty();
