@@ -23,11 +23,15 @@ import org.jspecify.annotations.Nullable;
  * Both sources are lower bounds, so no timer ends early.
  *
  * <p>A client ends its hold by its own clock, counted from when it learned of the grant. That may
- * be late by up to the TTL of its session. So a longest hold runs one TTL longer here.
+ * be late by up to the TTL of its session. So a longest hold runs one TTL longer here, and {@link
+ * #CLOCK_MARGIN_PERCENT} for the rate of that clock.
  */
 public final class Timers {
   /** The time between two records, and the age of a timer at which they begin. */
   static final long RECORD_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** A client whose clock is 5% slow needs 5.3% longer to count the same time. */
+  private static final int CLOCK_MARGIN_PERCENT = 6;
 
   private final PeerContext context;
   private final Countdowns<HoldRef> holds;
@@ -101,16 +105,12 @@ public final class Timers {
   }
 
   private long millisOf(TimedHold hold) {
-    long grace =
-        hold.kept()
-            ? 0
-            : context
-                .machine()
-                .sessions()
-                .find(hold.session())
-                .map(SessionView::ttlMillis)
-                .orElse(0L);
-    return hold.millis() + grace;
+    if (hold.kept()) {
+      return hold.millis();
+    }
+    long ttlMillis =
+        context.machine().sessions().find(hold.session()).map(SessionView::ttlMillis).orElse(0L);
+    return hold.millis() + hold.millis() * CLOCK_MARGIN_PERCENT / 100 + ttlMillis;
   }
 
   /** The next turns read the timers from the state: events were missed, or this peer leads now. */

@@ -24,8 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kept locks, longest holds and bounded waits end on time, whichever peers lead meanwhile. */
 class TimersTest {
-  private static final long TTL_MILLIS = 60_000;
   private static final long DUE_MILLIS = 120_000;
+  private static final long HOLD_MILLIS = 50_000;
+  private static final long TTL_MILLIS = DUE_MILLIS - HOLD_MILLIS * 106 / 100;
   private static final long MILLI = 1_000_000;
 
   /**
@@ -42,7 +43,7 @@ class TimersTest {
     client.call(Reply.Granted.class, acquire(other, 2, "taken", 0));
     long began = cluster.world.now();
     client.call(Reply.Released.class, keep(other, 3, "kept", 1, DUE_MILLIS));
-    client.call(Reply.Granted.class, hold(holder, 1, "held", DUE_MILLIS - TTL_MILLIS));
+    client.call(Reply.Granted.class, hold(holder, 1, "held", HOLD_MILLIS));
     client.call(Reply.Queued.class, acquire(other, 4, "taken", DUE_MILLIS));
     Map<String, Long> ended = new TreeMap<>();
     for (int step = 1; step < 4_000 && ended.size() < 3; step++) {

@@ -20,7 +20,8 @@ import java.util.Map;
  * Judges the ends of holds, kept locks and bounded waits in the log, from both sides.
  *
  * <p>Never early: a hold ends by its release, a forced release or the end of its session, or else
- * not before its longest time plus one TTL. A kept lock and a bounded wait get their whole time.
+ * not before its longest time plus 6% and one TTL. A kept lock and a bounded wait get their whole
+ * time.
  *
  * <p>Not late: once the time plus {@link #LATE_MILLIS} has passed since the leading process applied
  * the entry that began it, the end must be committed within {@link #ROUNDS_MAX} rounds. A round is
@@ -33,7 +34,7 @@ import java.util.Map;
  * leader, less what may not have been recorded (docs/http-api.md, "Timer accuracy"). The check
  * reads no record of the log.
  */
-final class TimedEnds implements Ledger.Listener {
+public final class TimedEnds implements Ledger.Listener {
   /** How often {@link #tick} is called. */
   static final long TICK_MILLIS = 25;
 
@@ -109,7 +110,7 @@ final class TimedEnds implements Ledger.Listener {
   @Override
   public void began(Stake stake, Entry entry) {
     if (stake.isHold() && stake.asked.holdMillis() > 0) {
-      start(stake, entry, stake.asked.holdMillis() + stake.session.ttlMillis());
+      start(stake, entry, dueMillis(stake));
       if (!Feature.RECORDED_TIMERS.isIn(ledger.level())) {
         formerMaxima.put(stake, timers.get(stake));
       }
@@ -118,6 +119,11 @@ final class TimedEnds implements Ledger.Listener {
     } else if (!stake.isHold() && stake.asked.waitMillis() == 0) {
       start(stake, entry, Limits.RECALL_WAIT_MILLIS); // A try that recalls a cached lock.
     }
+  }
+
+  /** When the service must end a hold that has a maximum, from its grant. */
+  public static long dueMillis(Stake hold) {
+    return hold.asked.holdMillis() * 106 / 100 + hold.session.ttlMillis();
   }
 
   @Override

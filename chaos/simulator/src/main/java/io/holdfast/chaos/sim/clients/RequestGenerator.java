@@ -7,6 +7,7 @@ import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.chaos.sim.checks.ClockBounds;
 import io.holdfast.chaos.sim.checks.ResponseCheck;
+import io.holdfast.chaos.sim.checks.TimedEnds;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
@@ -218,8 +219,7 @@ public final class RequestGenerator implements Ledger.Listener {
     Supplier<Request> rival = () -> cancel(stake);
     if (stake.isHold()) {
       everHeld.add(stake);
-      millis =
-          stake.asked.holdMillis() == 0 ? 0 : stake.asked.holdMillis() + stake.session.ttlMillis();
+      millis = stake.asked.holdMillis() == 0 ? 0 : TimedEnds.dueMillis(stake);
       rival = () -> release(stake);
     }
     if (millis > 0 && (stake.isHold() || random.nextBoolean())) {
