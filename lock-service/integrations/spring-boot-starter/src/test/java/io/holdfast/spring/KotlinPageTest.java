@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.testing.InMemoryHoldfast;
@@ -12,6 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class KotlinPageTest {
@@ -40,5 +43,17 @@ class KotlinPageTest {
                   .invoke(null, holdfast.newClient()))
           .isEqualTo(List.of(1, 1, 1, 1));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"lock(name)", "locks(name)", "lock(name).asLock()", "lock(name).oncePer(period)"})
+  void kotlinsOwnRunDoesNotCompileOnALock(String lock, @TempDir Path folder) throws Exception {
+    String code =
+        "import io.holdfast.client.*\n"
+            + "fun f(client: HoldfastClient, name: String, period: JobPeriod) { client.%s.%s {} }";
+    KotlinWork.compile(folder, code.formatted(lock, "run<Exception>"));
+    assertThatThrownBy(() -> KotlinWork.compile(folder, code.formatted(lock, "run")))
+        .hasMessageContaining("COMPILATION_ERROR");
   }
 }
