@@ -329,6 +329,7 @@ class SeedsTest {
             "work: cancelled while it runs",
             "work: covered",
             "work: deadlock reported",
+            "work: keeps its lock in a closing client",
             "work: loss reported");
   }
 

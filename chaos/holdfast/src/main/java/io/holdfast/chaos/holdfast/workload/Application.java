@@ -374,7 +374,7 @@ final class Application implements Beliefs.Program {
     return over.thenRun(
         () -> {
           terms.forEach(beliefs::drops);
-          candidate.close();
+          candidate.closeOn(Runnable::run);
         });
   }
 

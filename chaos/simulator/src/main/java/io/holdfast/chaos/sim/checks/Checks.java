@@ -65,7 +65,7 @@ public final class Checks {
     leases = new LeaseCheck(world, ledger, clocks, sessions);
     shares = new ShareCheck(world, cluster, cluster.tenancy(), ledger);
     cache = new CacheCheck(world, ledger, clocks, sessions, calm);
-    work = new WorkCheck(world, ledger, plan, calm, cache);
+    work = new WorkCheck(world, ledger, plan, calm, cache, sessions);
     periods =
         cluster
             .jobs()

@@ -17,6 +17,9 @@ public final class JobStart {
   /** Unique, so that the log's entries name their start. */
   public final String owner;
 
+  /** Whether the client runs the work, and so must keep its lock while it closes. */
+  public boolean scoped;
+
   final ClientHost host;
   final String lock;
   final long periodMillis;
@@ -85,6 +88,10 @@ public final class JobStart {
     this.askedAtHostNanos = host.nanoTime();
     this.askedAtWallNanos = host.wallNanos();
     this.refusalsBefore = host.access().refusals();
+  }
+
+  public boolean hasClosedClient() {
+    return host.isClosed();
   }
 
   /** Whether its client may have ended the hold at its maximum, which counts from the request. */

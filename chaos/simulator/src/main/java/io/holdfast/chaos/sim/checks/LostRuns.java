@@ -51,10 +51,9 @@ final class LostRuns {
   void judge(JobStart start, Stake hold, Entry end) {
     boolean closed = end.command() instanceof Command.CloseSession && start.host.isClosed();
     boolean worked = start.hold == hold;
-    // A client that closes sends its release only once, so refused credentials lose the outcome.
-    if (hasCause(start, hold) || (closed && mayBeRefused(start, hold))) {
+    if (hasCause(start, hold)) {
       world.coverage().exempt("period: attempt lost by a fault or an administrator");
-    } else if (closed && worked && start.reported == null) {
+    } else if (closed && worked && !start.scoped && start.reported == null) {
       world.coverage().mark("period: client closed during the work");
     } else {
       world.violate(

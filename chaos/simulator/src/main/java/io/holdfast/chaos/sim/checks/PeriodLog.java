@@ -212,6 +212,9 @@ final class PeriodLog implements Ledger.Listener {
       start.recorded = outcome;
     }
     RunOutcome meant = worked ? start.reported : RunOutcome.GIVEN_BACK;
+    if (meant == null && !start.scoped && start.hasClosedClient()) {
+      meant = RunOutcome.FAILED; // A client that waits for other work releases a bare lease.
+    }
     // A client reports no outcome for a lease that it gave up: at its maximum, or as unconfirmed.
     boolean mayHaveLapsed =
         outcome == RunOutcome.FAILED

@@ -9,6 +9,7 @@ import io.holdfast.client.DeadlockException;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
+import io.holdfast.locks.command.Command;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Judges {@code run}, {@code call} and {@code callAsync}: the work runs at most once and under its
- * lease, and the caller gets its result only if the lease covered it. No two threads wait for each
- * other for long.
+ * lease, also in a closing client, and the caller gets its result only if the lease covered it. No
+ * two threads wait for each other for long.
  */
 public final class WorkCheck {
   private static final long MILLI = 1_000_000;
@@ -31,6 +32,7 @@ public final class WorkCheck {
   private final Ledger ledger;
   private final Calm calm;
   private final CacheCheck cache;
+  private final SessionCheck sessions;
 
   /** How long a call waits for the response to its release, on the fastest clock. */
   private final long releaseNanos;
@@ -62,11 +64,18 @@ public final class WorkCheck {
     }
   }
 
-  WorkCheck(SimWorld world, Ledger ledger, Plan plan, Calm calm, CacheCheck cache) {
+  WorkCheck(
+      SimWorld world,
+      Ledger ledger,
+      Plan plan,
+      Calm calm,
+      CacheCheck cache,
+      SessionCheck sessions) {
     this.world = world;
     this.ledger = ledger;
     this.calm = calm;
     this.cache = cache;
+    this.sessions = sessions;
     this.releaseNanos = plan.client().requestTimeoutMillis() * MILLI * 3 / 10;
   }
 
@@ -97,11 +106,25 @@ public final class WorkCheck {
     if (lease.isReleased()) {
       world.violate("work", work + " lost " + lease + " to a release before its end");
     }
+    if (work.use.host.isClosed()) {
+      checkKept(work, holdOf(lease));
+    }
     work.outcome = outcome;
     work.endedNanos = world.now();
     work.validAtEnd = lease.isValid();
     work.heldAtEnd = holdOf(lease).end == null;
     cache.ended(work.use);
+  }
+
+  private void checkKept(Work work, Stake hold) {
+    Command end = hold.end == null ? null : hold.end.command();
+    if (end == null) {
+      world.coverage().mark("work: keeps its lock in a closing client");
+    } else if (end instanceof Command.Release
+        || (end instanceof Command.CloseSession
+            && !sessions.isClosedByAdministrator(hold.session.id()))) {
+      world.violate("work", work + " still ran when its closing client freed " + hold);
+    }
   }
 
   /**

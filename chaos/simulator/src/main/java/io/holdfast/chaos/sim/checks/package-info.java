@@ -33,8 +33,8 @@
  *   <li>{@code progress}: A steady client keeps its session, gets responses, uses at most 3
  *       connections and rarely repeats a request. No client floods the peers, overruns a bounded
  *       wait or ignores refused credentials. A leader reports its completed membership changes.
- *   <li>{@code work}: Work runs once and under its lease. Its result is returned if and only if the
- *       lease covered it.
+ *   <li>{@code work}: Work runs once and under its lease, also during a close. Its result is
+ *       returned if and only if the lease covered it.
  *   <li>{@code protocol}: The generator's responses, events and locks match a reference model,
  *       retries and retention windows included. A rejected or unsent request has no entry. Each
  *       wait ends with an event; a busy acquire closes its new session if unused.

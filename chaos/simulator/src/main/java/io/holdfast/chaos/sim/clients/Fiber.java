@@ -45,20 +45,25 @@ abstract class Fiber {
     later(1 + number, this::next);
   }
 
-  /** Takes no further step; the calls in flight still end. */
+  /** Takes no further step; the calls in flight and their work still end. */
   final void stop() {
     stopped = true;
   }
 
   /** Runs in the client's own process, and pauses with it. */
   final void later(long millis, Runnable step) {
-    Runnable unlessStopped =
+    laterInWork(
+        millis,
         () -> {
           if (!stopped) {
             step.run();
           }
-        };
-    world.afterMillis(millis, () -> host.execute(unlessStopped));
+        });
+  }
+
+  /** A step of work under a lock, for which a closing client waits. */
+  final void laterInWork(long millis, Runnable step) {
+    world.afterMillis(millis, () -> host.execute(step));
   }
 
   /** Goes on when a call ends. The future would swallow an exception of the step. */

@@ -53,6 +53,7 @@ final class JobCall {
    * @param runs whether to call {@code runAsync}, or to acquire and release
    */
   void ask(PeriodLock lock, Duration wait, boolean runs) {
+    start.scoped = runs;
     call = runs ? lock.runAsync(wait, this::run) : lock.acquireAsync(wait);
     whenDone(
         call,
@@ -102,11 +103,14 @@ final class JobCall {
     granted = true;
     check.granted(start, lease);
     return work.apply(lease)
-        .thenApply(
+        .thenCompose(
             outcome -> {
+              if (start.hasClosedClient() && !start.scoped) {
+                return new CompletableFuture<>(); // The process exits without a release.
+              }
               check.reports(start, outcome);
               succeeded = outcome == RunOutcome.SUCCEEDED;
-              return outcome;
+              return CompletableFuture.completedFuture(outcome);
             });
   }
 
@@ -119,7 +123,8 @@ final class JobCall {
                   case GIVEN_BACK -> lease.giveBackAsync();
                   case FAILED ->
                       CompletableFuture.<Void>failedFuture(new ArithmeticException("it fails"));
-                  default -> CompletableFuture.allOf();
+                  default ->
+                      start.hasClosedClient() ? lease.succeedAsync() : CompletableFuture.allOf();
                 });
   }
 

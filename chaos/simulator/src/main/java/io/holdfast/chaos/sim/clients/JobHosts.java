@@ -256,12 +256,12 @@ public final class JobHosts implements ClientNetwork.Tap {
     }
 
     private void finish(CompletableFuture<RunOutcome> work, RunOutcome outcome) {
-      if (works.removeIf(it -> it == work) && !host.isClosed()) {
+      if (works.removeIf(it -> it == work)) {
         work.complete(outcome);
       }
     }
 
-    /** The work ends just in time, is interrupted or is left running. No answer is awaited. */
+    /** The work ends just in time, is interrupted or ends after the close. No answer is awaited. */
     private void stop() {
       if (host.isClosed()) {
         return;

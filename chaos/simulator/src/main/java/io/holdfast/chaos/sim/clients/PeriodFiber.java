@@ -81,7 +81,7 @@ final class PeriodFiber extends Fiber {
   private CompletableFuture<Boolean> work(RandomGenerator random) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     long millisMax = random.nextInt(8) == 0 ? everyMillis * 3 / 2 : everyMillis / 2;
-    later(random.nextLong(millisMax), () -> done.complete(true));
+    laterInWork(random.nextLong(millisMax), () -> done.complete(true));
     return done;
   }
 

@@ -145,9 +145,9 @@ final class WorkFiber extends Fiber {
       Runnable end = () -> done.complete(true);
       int draw = random.nextInt(20);
       if (draw < 8 && !isNested) {
-        later(random.nextInt(80), () -> new Call(1 - lock, this, random, end).start());
+        laterInWork(random.nextInt(80), () -> new Call(1 - lock, this, random, end).start());
       } else {
-        later(draw == 19 ? random.nextLong(ttlMillis) : random.nextInt(60), end);
+        laterInWork(draw == 19 ? random.nextLong(ttlMillis) : random.nextInt(60), end);
       }
       return done;
     }
@@ -165,7 +165,7 @@ final class WorkFiber extends Fiber {
     /** A cancelled call returns before its work ends. */
     private void continueIfOver() {
       if (returned && !working) {
-        later(1, then);
+        laterInWork(1, then);
       }
     }
   }
