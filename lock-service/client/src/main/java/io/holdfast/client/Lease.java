@@ -130,7 +130,7 @@ public final class Lease implements AutoCloseable {
    * its work to stop. Never waits.
    */
   public boolean isValid() {
-    return !released && core.isValid();
+    return !released && !isScopedAndClosing() && core.isValid();
   }
 
   /** Whether this lease was released before any loss. Never waits. */
@@ -150,7 +150,9 @@ public final class Lease implements AutoCloseable {
 
   /** For how long the lock is certainly held without a further keep-alive. Never waits. */
   public Duration remaining() {
-    return released ? Duration.ZERO : Duration.ofNanos(core.remainingNanos());
+    return released || isScopedAndClosing()
+        ? Duration.ZERO
+        : Duration.ofNanos(core.remainingNanos());
   }
 
   /**
@@ -208,9 +210,14 @@ public final class Lease implements AutoCloseable {
     }
   }
 
+  /** The hold of a term stays valid during a close, but other work under it has to stop. */
+  private boolean isScopedAndClosing() {
+    return work != null && core.session().isClosing();
+  }
+
   /** Whether a close has told its work to stop before the release. */
   boolean isStopping() {
-    return core.session().isClosing() && !released && !core.isValid();
+    return core.session().isClosing() && !released && !isValid();
   }
 
   /** As {@link #isValid}, but also true while its work stops. */

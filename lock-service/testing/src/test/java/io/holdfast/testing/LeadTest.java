@@ -10,6 +10,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Leader;
 import io.holdfast.client.LeaderWork;
 import io.holdfast.client.Leadership;
+import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.Session;
 import io.holdfast.testing.ClientPromisesTest.Promise;
@@ -282,6 +283,18 @@ class LeadTest {
     election.lead(me -> {}, me -> events.add("valid: " + me.lease().isValid()));
     client.close();
     assertThat(events).containsExactly("valid: true");
+  }
+
+  @Test
+  void aScopedShareOfATermIsToldToStopAndKeepsTheLock() throws Exception {
+    election.lead(terms::add, me -> {});
+    Lease share = terms.take().lease().share().scoped(Thread.currentThread());
+    standby();
+    client.close();
+    assertThat(share.isValid()).isFalse();
+    assertThat(events).isEmpty();
+    share.release();
+    assertThat(events).containsExactly("standby starts");
   }
 
   @Test
