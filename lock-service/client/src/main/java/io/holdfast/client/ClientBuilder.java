@@ -44,6 +44,7 @@ public final class ClientBuilder {
 
   private List<String> endpoints = List.of();
   private Duration sessionTtl = TTL_DEFAULT;
+  private long sessionGraceMillis;
   private Duration requestTimeout = REQUEST_TIMEOUT_DEFAULT;
   private long cacheIdleMillis = CACHE_IDLE_MILLIS_DEFAULT;
   private int cachedLocksMax = CACHED_LOCKS_DEFAULT;
@@ -166,6 +167,16 @@ public final class ClientBuilder {
   public ClientBuilder sessionTtl(Duration ttl) {
     ttlMillis(ttl);
     sessionTtl = ttl;
+    return this;
+  }
+
+  /**
+   * Lengthens the TTL of each session by this time, for work that needs it to stop. Keep-alives and
+   * {@link Lease#onAtRisk} stay as early as without it. The service's maximum TTL shortens the
+   * grace first; see {@link Lease#sessionGrace}. Up to one day; none if not set.
+   */
+  public ClientBuilder sessionGrace(Duration grace) {
+    sessionGraceMillis = Durations.millis("sessionGrace", grace, 0, Limits.TTL_MILLIS_MAX);
     return this;
   }
 
@@ -376,6 +387,7 @@ public final class ClientBuilder {
             CLIENT_NAME,
             credentials,
             sessionTtl.toMillis(),
+            sessionGraceMillis,
             ownerName,
             requestTimeout.toNanos());
     LockCache.Settings cache = new LockCache.Settings(cacheIdleMillis * 1_000_000, cachedLocksMax);

@@ -98,6 +98,11 @@ public final class Lease implements AutoCloseable {
     return Duration.ofNanos(core.session().ttlNanos());
   }
 
+  /** The part of {@link #sessionTtl} that {@link ClientBuilder#sessionGrace} has added. */
+  public Duration sessionGrace() {
+    return Duration.ofNanos(core.session().graceNanos());
+  }
+
   /**
    * The beginning of the period that the lock was granted for; empty if the acquire named none. Use
    * it as a unique key in the job's transaction.

@@ -9,6 +9,7 @@ import java.util.List;
  * @param clientName the client's name in {@code hello}
  * @param credentials the credentials in {@code hello}
  * @param sessionTtlMillis TTL asked for
+ * @param sessionGraceMillis how much longer the service is asked to keep each session
  * @param ownerName description of sessions for operators
  * @param requestTimeoutNanos how long a request is tried
  */
@@ -17,6 +18,7 @@ public record CoreSettings(
     String clientName,
     Credentials credentials,
     long sessionTtlMillis,
+    long sessionGraceMillis,
     String ownerName,
     long requestTimeoutNanos) {
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its life is counted on the local clock from the <em>sending</em> of the last acknowledged
  * keep-alive; the service counts from a later moment, so the client knows of the loss first, even
  * without a network. At two thirds of the TTL the session is at risk, at nineteen twentieths it is
- * lost, and no later message brings it back.
+ * lost, and no later message brings it back. A grace within the TTL delays only the loss.
  */
 public final class SessionCore {
   private static final int KEEP_ALIVES_PER_TTL = 3;
@@ -60,6 +60,9 @@ public final class SessionCore {
   private State state = State.OPENING;
   private volatile long id;
   private volatile long ttlNanos;
+
+  /** The part of the TTL that does not count for keep-alives and risk. Set when it opens. */
+  private volatile long graceNanos;
 
   private long acknowledgedNanos;
 
@@ -107,6 +110,15 @@ public final class SessionCore {
   /** The TTL in force; 0 until the session is open. Any thread. */
   public long ttlNanos() {
     return ttlNanos;
+  }
+
+  /** The part of that TTL which is a grace. Any thread. */
+  public long graceNanos() {
+    return graceNanos;
+  }
+
+  private long ttlWithoutGraceNanos() {
+    return ttlNanos - graceNanos;
   }
 
   /** For how long the session certainly lives without a further keep-alive. Any thread. */
@@ -189,10 +201,11 @@ public final class SessionCore {
   /**
    * @param wallAhead {@link #wallAheadNanos} from before the request was sent
    */
-  void opened(Reply.SessionOpened opened, long sentNanos, long wallAhead) {
+  void opened(Reply.SessionOpened opened, long graceMillis, long sentNanos, long wallAhead) {
     wallAheadThenNanos = wallAhead;
     id = opened.session();
     ttlNanos = opened.ttlMillis() * 1_000_000;
+    graceNanos = graceMillis * 1_000_000;
     state = State.OPEN;
     acknowledge(sentNanos);
     alive = true;
@@ -242,11 +255,11 @@ public final class SessionCore {
 
   /** The pause after a temporary refusal. */
   long retryNanos() {
-    return ttlNanos / RETRY_PARTS_PER_TTL;
+    return ttlWithoutGraceNanos() / RETRY_PARTS_PER_TTL;
   }
 
   private long keepAliveNanos() {
-    return ttlNanos / KEEP_ALIVES_PER_TTL;
+    return ttlWithoutGraceNanos() / KEEP_ALIVES_PER_TTL;
   }
 
   private void scheduleKeepAlive(long delayNanos) {
@@ -274,7 +287,7 @@ public final class SessionCore {
     cancel(keepAliveTimer);
     keepAliveTimer =
         sent
-            ? runtime.schedule(ttlNanos / ANSWER_PARTS_PER_TTL, this::keepAlive)
+            ? runtime.schedule(ttlWithoutGraceNanos() / ANSWER_PARTS_PER_TTL, this::keepAlive)
             : null; // A new line begins with a keep-alive.
   }
 
@@ -316,7 +329,7 @@ public final class SessionCore {
   }
 
   private long atRiskNanos() {
-    return acknowledgedNanos + ttlNanos / 3 * 2;
+    return acknowledgedNanos + ttlWithoutGraceNanos() / 3 * 2;
   }
 
   /** One timer follows the session's life, and checks its state each time. */

@@ -33,7 +33,7 @@ final class SessionOpening implements Completion<Reply> {
     String nonce = Long.toHexString(random) + "-" + Long.toHexString(runtime.random().nextLong());
     this.call =
         new Call(
-            () -> new Request.OpenSession(nonce, link.allowedTtl(ttlMillis), settings.ownerName()),
+            () -> new Request.OpenSession(nonce, ttlWithGraceMillis(), settings.ownerName()),
             true,
             runtime.nanoTime(),
             settings.requestTimeoutNanos(),
@@ -52,19 +52,32 @@ final class SessionOpening implements Completion<Reply> {
     link.submit(new SessionOpening(session, runtime, link, settings, ttlMillis, false).call);
   }
 
+  private long ttlWithGraceMillis() {
+    return link.allowedTtl(link.allowedTtl(ttlMillis) + settings.sessionGraceMillis());
+  }
+
+  private long graceMillis(Reply.SessionOpened opened) {
+    long added = opened.ttlMillis() - link.allowedTtl(ttlMillis);
+    return Math.max(0, Math.min(added, settings.sessionGraceMillis()));
+  }
+
+  private boolean isAtRisk(Reply.SessionOpened opened) {
+    long ttlNanos = (opened.ttlMillis() - graceMillis(opened)) * 1_000_000;
+    return runtime.nanoTime() - call.firstSentNanos >= ttlNanos / 3 * 2;
+  }
+
   @Override
   public void succeeded(Reply reply) {
     if (!(reply instanceof Reply.SessionOpened opened)) {
       failed(CallFailure.unknown("unexpected response when opening the session: " + reply.kind()));
     } else if (session.hasEnded()) {
       close(opened);
-    } else if (!isSecond
-        && runtime.nanoTime() - call.firstSentNanos >= opened.ttlMillis() * 1_000_000 / 3 * 2) {
+    } else if (!isSecond && isAtRisk(opened)) {
       close(opened); // It is at risk already, and would take its first grant with it.
       link.submit(new SessionOpening(session, runtime, link, settings, ttlMillis, true).call);
     } else {
       // A retry finds the session of the first attempt, so its life counts from that attempt.
-      session.opened(opened, call.firstSentNanos, wallAheadNanos);
+      session.opened(opened, graceMillis(opened), call.firstSentNanos, wallAheadNanos);
     }
   }
 

@@ -25,7 +25,7 @@ final class SearchReplay {
     long ttlMillis = Long.parseLong(words.get(1));
     long timeout = Long.parseLong(words.get(2)) * MILLI;
     CoreSettings settings =
-        new CoreSettings(addresses, "", new Credentials(null), ttlMillis, "", timeout);
+        new CoreSettings(addresses, "", new Credentials(null), ttlMillis, 0, "", timeout);
     endpoints = new Endpoints(addresses, 0);
     search = new Search(endpoints, new SearchTimes(settings), () -> 1);
   }
