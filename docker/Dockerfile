@@ -19,9 +19,10 @@ FROM ${BASE}
 # What a test image adds, such as a library that moves the wall clock. Empty in a real peer.
 ARG EXTRA_PACKAGES=""
 
-RUN if [ -n "${EXTRA_PACKAGES}" ]; then \
-      apt-get update && apt-get install -y --no-install-recommends ${EXTRA_PACKAGES} && rm -rf /var/lib/apt/lists/*; \
-    fi \
+# 'holdfast lock' and 'holdfast once' run under tini if they are process 1.
+RUN apt-get update \
+ && apt-get install -y --no-install-recommends tini ${EXTRA_PACKAGES} \
+ && rm -rf /var/lib/apt/lists/* \
  && groupadd --system --gid 10001 holdfast \
  && useradd --system --uid 10001 --gid 10001 --home-dir /data --no-create-home --shell /usr/sbin/nologin holdfast \
  && install -d -o holdfast -g holdfast -m 0750 /data

@@ -2,6 +2,7 @@ package io.holdfast.dist;
 
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -268,6 +269,23 @@ class LauncherTest {
     assertThat(seenByJava("sh $0 lock x true", "x$_JAVA_SR_SIGNUM")).isEqualTo("x26");
     assertThat(seenByJava("sh $0 once x true", "x$_JAVA_SR_SIGNUM")).isEqualTo("x26");
     assertThat(seenByJava("sh $0 status", "x$_JAVA_SR_SIGNUM")).isEqualTo("x");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "unshare -pf, lock, yes",
+    "unshare -pf, once, yes",
+    "unshare -pf, server, no",
+    "env, lock, no"
+  })
+  void aJobOfProcess1RunsUnderAnInit(String start, String command, String underInit)
+      throws IOException {
+    assumeTrue(System.getProperty("user.name").equals("root"), "root (to create a PID namespace)");
+    Path tini = Files.writeString(home.resolve("tini"), "#!/bin/sh\nshift; INIT=yes \"$@\"\n");
+    assertThat(tini.toFile().setExecutable(true)).isTrue();
+    String call = "PATH=" + home + ":$PATH " + start + " sh $0 " + command;
+
+    assertThat(seenByJava(call, "${INIT:-no}")).isEqualTo(underInit);
   }
 
   private String seenByJava(String call, String variables) throws IOException {
