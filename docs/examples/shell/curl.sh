@@ -46,6 +46,11 @@ finish() {
   fi
   call "sessions/$session" -X DELETE >/dev/null || true
 }
+die_of() { # signal. After an exit code instead, a calling script would go on.
+  finish
+  trap - EXIT "$1"
+  kill "-$1" $$
+}
 
 # The cluster's identity goes into every later request: another cluster at this address has other sessions.
 cluster=''
@@ -54,9 +59,9 @@ cluster=$(identity "$opened")
 session=$(number session "$opened") job='' renewer=''
 trap finish EXIT
 trap 'echo "$0: lost the lock $lock; stopping the job" >&2; exit 76' USR1
-trap 'exit 129' HUP
-trap 'exit 130' INT
-trap 'exit 143' TERM
+trap 'die_of HUP' HUP
+trap 'die_of INT' INT
+trap 'die_of TERM' TERM
 
 granted=$(call "locks/$lock/acquire" -f -i -d "{\"session\":$session}")
 cluster=$(identity "$granted") # The first answer of a new cluster may lack it.
