@@ -17,6 +17,7 @@ import io.holdfast.cli.admin.TopCommand;
 import io.holdfast.cli.admin.WatchCommand;
 import io.holdfast.cli.bench.BenchCommand;
 import io.holdfast.cli.common.ExitCodes;
+import io.holdfast.cli.common.StopSignals;
 import io.holdfast.cli.http.Problem;
 import io.holdfast.cli.job.LockCommand;
 import io.holdfast.cli.job.OnceCommand;
@@ -102,6 +103,9 @@ public final class Main {
   /** They use storage code, whose warnings Logback would by default print among their output. */
   private static final Set<String> STORAGE_COMMANDS = Set.of("snapshot", "bench");
 
+  /** A script must not go on to its next step if a signal has kept these from their work. */
+  private static final Set<String> LOCKING_COMMANDS = Set.of("lock", "once", "acquire");
+
   private static final String UNREADABLE = Character.toString(0xFFFD);
 
   private Main() {}
@@ -114,6 +118,9 @@ public final class Main {
       // The default needs a helper program of the JDK, which refuses this JVM after an update of
       // Java. A peer keeps it, because after a fork each page of its large heap faults once.
       System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
+    }
+    if (arguments.length > 0 && LOCKING_COMMANDS.contains(arguments[0])) {
+      StopSignals.install();
     }
     if (arguments.length > 0 && STORAGE_COMMANDS.contains(arguments[0])) {
       Logging.configure(LogFormat.TEXT, LogLevel.INFO, arguments[0]);

@@ -215,8 +215,7 @@ public class ClusterTest {
             + "; exec setsid sh -c 'sleep 300; sleep 300') & "
             + append("$$", pids)
             + "; exec env -i sleep 300";
-    String grace = signal == Silencing.TERM ? "--grace=2s" : "--grace=1m";
-    ProcessBuilder command = process("lock", "--ttl=6s", grace, lock, "--", "sh", "-c", job);
+    ProcessBuilder command = process("lock", "--ttl=4s", "--grace=3s", lock, "--", "sh", "-c", job);
     command.command().add(0, "setsid");
     Process wrapper = command.inheritIO().start();
     long target = signal.toGroup ? -wrapper.pid() : wrapper.pid();
@@ -251,7 +250,7 @@ public class ClusterTest {
     assertThat(command.inheritIO().start().waitFor()).isEqualTo(Silencing.TERM.exitCode);
 
     assertThat(cleaned).exists();
-    assertThat(run("acquire", "jobs/early")).isZero();
+    assertThat(run("acquire", "jobs/early", "--ttl=10s")).isZero();
   }
 
   @Test
@@ -283,7 +282,8 @@ public class ClusterTest {
             + append("$!", left)
             + "; prlimit --locks=unlimited env -u HOLDFAST_JOB sh -c \"$0\"";
     String start = "sleep 300 >/dev/null 2>&1 & " + append("$!", daemon);
-    assertThat(run("lock", "jobs/left", "--", "sh", "-c", job, start)).isZero();
+    assertThat(run("lock", "jobs/left", "--children-wait=0s", "--", "sh", "-c", job, start))
+        .isZero();
     assertThat(runs(Files.readString(left).strip())).isFalse();
     String stays = Files.readString(daemon).strip();
     assertThat(runs(stays)).isTrue();
@@ -358,7 +358,7 @@ public class ClusterTest {
     assertThat(run(out, "acquire", "orders/42", "--ttl", "30s", "--json")).isEqualTo(0);
     String session = number(out.toString(), "session");
     String token = number(out.toString(), "token");
-    assertThat(run("acquire", "orders/42")).isEqualTo(ExitCodes.REFUSED);
+    assertThat(run("acquire", "orders/42", "--ttl=10s")).isEqualTo(ExitCodes.REFUSED);
     assertThat(run("renew", "--session", session)).isEqualTo(0);
     assertThat(run("release", "orders/42", "--session", session, "--token", "999"))
         .isEqualTo(ExitCodes.REFUSED);
@@ -430,7 +430,7 @@ public class ClusterTest {
       StringWriter out = new StringWriter();
       assertThat(run(out, "locks")).isEqualTo(0);
       assertThat(run(out, "locks", "reused/")).isEqualTo(0);
-      assertThat(run(out, "acquire", "reused/a")).isEqualTo(ExitCodes.REFUSED);
+      assertThat(run(out, "acquire", "reused/a", "--ttl=10s")).isEqualTo(ExitCodes.REFUSED);
       assertThat(out.toString())
           .containsPattern("reused/a +lock\\(cached\\) +1 +1 +0")
           .containsPattern("cached by +\\d+ s +1 +" + lease.session())
@@ -541,7 +541,7 @@ public class ClusterTest {
   @Test
   void invisibleCharactersAreEscapedInTextAndJson() throws Exception {
     String name = "masked/a\u202Eb\u2028c";
-    assertThat(run("acquire", name)).isEqualTo(0);
+    assertThat(run("acquire", name, "--ttl=10s")).isEqualTo(0);
     for (String line :
         List.of("locks", "locks masked/", "top masked/ --once", "locks masked/ --json")) {
       StringWriter out = new StringWriter();

@@ -60,6 +60,14 @@ class CommandLineTest {
     assertThat(err.toString()).contains("is not valid text in this locale");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"acquire deploy", "acquire deploy --wait 1m", "acquire deploy --session 0"})
+  void anAcquireThatDoesNotSayHowLongItsLockLastsIsRefused(String line) {
+    assertThat(run(line.split(" "))).isEqualTo(ExitCodes.USAGE);
+    assertThat(err.toString()).contains("--ttl", "--session", "holdfast lock");
+  }
+
   @Test
   void linesOfAManualPageAreFilledExceptExamples() {
     String page = ManPages.page("holdfast-lock", Main.commandLine().getSubcommands().get("lock"));

@@ -208,7 +208,7 @@ class GivingUpTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--ttl=forever", "--timeout=forever"})
+  @ValueSource(strings = {"--ttl=forever", "--timeout=forever --ttl=10s"})
   void anImpossibleTimeIsExplained(String option) throws Exception {
     RunningCommand command = new RunningCommand(line("acquire " + option));
 

@@ -1,5 +1,6 @@
 package io.holdfast.cli.common;
 
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.IntConsumer;
@@ -28,7 +29,30 @@ public final class Signals {
     return handle(name, action, false);
   }
 
-  private static Runnable handle(String name, IntConsumer action, boolean evenIfIgnored) {
+  /**
+   * Sends a signal with its default action to this process, and returns if it has survived. No
+   * other thread may set a handler meanwhile.
+   */
+  static synchronized void raise(String name) {
+    try {
+      Class<?> signal = Class.forName("sun.misc.Signal");
+      Class<?> handler = Class.forName("sun.misc.SignalHandler");
+      Object which = signal.getConstructor(String.class).newInstance(name);
+      signal
+          .getMethod("handle", signal, handler)
+          .invoke(null, which, handler.getField("SIG_DFL").get(null));
+      // Signal.raise refuses a signal that has no handler in Java.
+      String kill = "kill -s " + name + " " + ProcessHandle.current().pid();
+      new ProcessBuilder("/bin/sh", "-c", kill).start().waitFor();
+    } catch (ReflectiveOperationException | IOException cannotBeSent) {
+      // The caller exits instead.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static synchronized Runnable handle(
+      String name, IntConsumer action, boolean evenIfIgnored) {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
@@ -55,7 +79,9 @@ public final class Signals {
       }
       return () -> {
         try {
-          handle.invoke(null, which, former);
+          synchronized (Signals.class) {
+            handle.invoke(null, which, former);
+          }
         } catch (ReflectiveOperationException e) {
           throw unsupported(name, e);
         }

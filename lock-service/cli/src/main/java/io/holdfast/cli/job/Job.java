@@ -12,7 +12,6 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -26,14 +25,7 @@ final class Job {
   /** Set by the launcher if it changed {@code LC_ALL} for Java: what it was, or empty. */
   private static final String CALLERS_LOCALE = "holdfast.callers-locale";
 
-  private static final int WORDS_PER_TTL = 20;
-  private static final long WORD_MILLIS_MIN = 100;
-  private static final long WORD_MILLIS_MAX = 1000;
-
-  /** If the lease is lost while this process runs, it has this part of the TTL to say so. */
-  private static final int LAST_WORD_PARTS_PER_TTL = 4;
-
-  private static final Duration UNTIL_SIGTERM_DEFAULT = Duration.ofSeconds(10);
+  private static final Duration FOREVER_COUNTS_AS = Duration.ofSeconds(10);
 
   private final Process command;
   private final Optional<JobGuard> guard;
@@ -54,31 +46,9 @@ final class Job {
   /**
    * How long a command may run.
    *
-   * @param ttl for how long the lock outlives this process, by the service's word
-   * @param remaining for how long the lock is certainly held without a further keep-alive
-   * @param grace between SIGTERM and SIGKILL when {@link #end} is called
+   * @param grace between SIGTERM and SIGKILL, unless the deadlines are closer
    */
-  record Terms(Supplier<Duration> ttl, Supplier<Duration> remaining, Duration grace) {
-    /**
-     * If this process is killed, the service keeps the lock for two thirds of the TTL at least. The
-     * command must be gone by then.
-     */
-    Duration graceWithoutUs() {
-      Duration half = ttl.get().dividedBy(2);
-      return half.compareTo(grace) < 0 ? half : grace;
-    }
-
-    long wordMillis() {
-      return Math.max(
-          WORD_MILLIS_MIN, Math.min(WORD_MILLIS_MAX, ttl.get().toMillis() / WORDS_PER_TTL));
-    }
-
-    /** For how long the command may run if this process says nothing more. */
-    long silenceMillis() {
-      long held = remaining.get().toMillis() - wordMillis(); // The clock may be late by that.
-      return Math.max(held, ttl.get().toMillis() / LAST_WORD_PARTS_PER_TTL);
-    }
-  }
+  record Terms(JobDeadlines deadlines, Duration grace) {}
 
   /**
    * Starts a command that uses this process's input and output.
@@ -129,6 +99,11 @@ final class Job {
     return Stream.concat(
             guard.stream().flatMap(it -> it.terminated().stream()), terminatedHere.stream())
         .toList();
+  }
+
+  /** Whether the guard has terminated the ended job because this process was silent. */
+  boolean wasEndedByGuard() {
+    return guard.isPresent() && guard.get().hasActedAlone();
   }
 
   /** The ids of processes that may belong to the ended job, but were not recognised as its own. */
@@ -191,16 +166,18 @@ final class Job {
    * <p>Processes that have the signal get their time before any other is sent. While a command that
    * has it runs, so do all the others, because it may be draining them.
    *
+   * @param isSigint whether the signal is SIGINT, which a script's background processes ignore
    * @param commandFirst whether a command without the signal gets SIGTERM before its descendants
    * @param timeMax the longest time before all of them get SIGTERM
    */
-  void stop(Reach reach, boolean commandFirst, Duration timeMax) throws InterruptedException {
+  void stop(Reach reach, boolean isSigint, boolean commandFirst, Duration timeMax)
+      throws InterruptedException {
     if (reach == Reach.ALL || (reach == Reach.GROUP && JobGuard.isInGroup(command.pid()))) {
-      Duration time = Durations.shorter(untilSigterm(grace), timeMax);
+      Duration time = Durations.shorter(finite(grace), timeMax);
       long startNanos = System.nanoTime();
       announceEnd(time);
-      if (endsWithin(time) && reach == Reach.GROUP) {
-        guard.ifPresent(JobGuard::terminateOutsideGroup);
+      if (endsWithin(time)) {
+        guard.ifPresent(it -> it.terminateMissed(reach == Reach.GROUP, isSigint));
       }
       if (guard.isPresent()) {
         endAfter(time);
@@ -215,9 +192,28 @@ final class Job {
     end();
   }
 
-  /** An unlimited grace only rules out SIGKILL. A process must still get its SIGTERM. */
-  static Duration untilSigterm(Duration grace) {
-    return grace.equals(Durations.FOREVER) ? UNTIL_SIGTERM_DEFAULT : grace;
+  /** The grace where it must have an end: before SIGTERM, and before the lock moves. */
+  static Duration finite(Duration grace) {
+    return grace.equals(Durations.FOREVER) ? FOREVER_COUNTS_AS : grace;
+  }
+
+  /** After a Ctrl-C, terminates the processes that it has missed. The others get some time. */
+  void terminateMissedByCtrlC(Duration wait) {
+    announceEnd(wait).ifPresent(it -> it.terminateMissed(true, true));
+  }
+
+  /** From now on, the time that the processes get to finish ends when only daemons remain. */
+  void awaitNoDaemons() {
+    guard.ifPresent(JobGuard::awaitNoDaemons);
+  }
+
+  /** Kills what is left, whatever its grace. Does not wait. */
+  void kill() {
+    guard.ifPresent(JobGuard::kill);
+    if (guard.isEmpty()) {
+      seen.add(command.toHandle());
+    }
+    killSeen();
   }
 
   /**
@@ -271,13 +267,17 @@ final class Job {
       }
     }
     if (!awaitSeen(grace)) {
-      // The list comes first, because the children of a killed process cannot be found.
-      seen.stream()
-          .filter(ProcessHandle::isAlive)
-          .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
-          .toList()
-          .forEach(ProcessHandle::destroyForcibly);
+      killSeen();
     }
+  }
+
+  private void killSeen() {
+    // The list comes first, because the children of a killed process cannot be found.
+    seen.stream()
+        .filter(ProcessHandle::isAlive)
+        .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
+        .toList()
+        .forEach(ProcessHandle::destroyForcibly);
   }
 
   private boolean awaitSeen(Duration time) throws InterruptedException {

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /** Runs a command under a granted lease, decides the outcome, and releases the lease with it. */
 final class JobAttempt {
@@ -19,10 +22,12 @@ final class JobAttempt {
    * Where {@code holdfast lock} and {@code holdfast once} differ.
    *
    * @param childrenWait how long processes may run on after the command has exited
+   * @param awaitsDaemons whether that time goes on while only daemons remain
    * @param childrenMustFinish whether the attempt fails if work outlasts that time
    */
   record Rules(
       Duration childrenWait,
+      boolean awaitsDaemons,
       boolean childrenMustFinish,
       Duration keepFor,
       boolean keepAfterFailure) {}
@@ -59,6 +64,8 @@ final class JobAttempt {
   private final OrderlyExit exit;
   private final JobSignals signals;
   private final JobOutput output;
+  private final JobDeadlines deadlines;
+  private final CountDownLatch jobIsGone = new CountDownLatch(1);
   private final AtomicBoolean lost = new AtomicBoolean();
   private volatile long startNanos;
   private volatile boolean revoked;
@@ -71,13 +78,18 @@ final class JobAttempt {
     this.exit = exit;
     this.signals = signals;
     this.output = output;
+    this.deadlines = new JobDeadlines(lease.sessionTtl(), lease.sessionGrace(), lease::remaining);
   }
 
   Result run() throws InterruptedException {
+    if (!awaitTimeToWork()) {
+      output.say("the lease on " + lease.lock() + " was lost before the command could start");
+      return result(Outcome.LOST, ExitCodes.LEASE_LOST);
+    }
     startNanos = System.nanoTime();
     Job job;
     try {
-      Job.Terms terms = new Job.Terms(lease::sessionTtl, lease::remaining, plan.grace());
+      Job.Terms terms = new Job.Terms(deadlines, plan.grace());
       job = signals.start(() -> exit.start(plan.command(), variables(), terms, this::stop));
     } catch (IOException e) {
       output.say("the command could not be started: " + e.getMessage());
@@ -90,11 +102,19 @@ final class JobAttempt {
     // The command may have died of a stop signal that its children are still handling.
     exit.stayIfSignalledWhile(signals::isGroupSignalled);
     Duration childrenWait = childrenWait(exitCode);
+    boolean failedAfterCtrlC = signals.commandExited(exitCode);
     working = heldToTheEnd && !childrenWait.isZero();
+    if (!plan.rules().awaitsDaemons()) {
+      job.awaitNoDaemons();
+    }
+    if (working && failedAfterCtrlC) {
+      job.terminateMissedByCtrlC(childrenWait);
+    }
     job.endAfter(working ? childrenWait : Duration.ZERO);
     working = false;
+    jobIsGone.countDown();
     exit.stayIfSignalled();
-    if (!heldToTheEnd && !lost.getAndSet(true)) {
+    if ((!heldToTheEnd || job.wasEndedByGuard()) && !lost.getAndSet(true)) {
       output.say("the lease on " + lease.lock() + " was lost before the command was seen to exit");
     }
     output.name(job.terminated(), !lost.get() && !overdue);
@@ -102,6 +122,22 @@ final class JobAttempt {
       return result(revoked ? Outcome.REVOKED : Outcome.LOST, ExitCodes.LEASE_LOST);
     }
     return finish(job, exitCode);
+  }
+
+  /**
+   * After an outage, a grant can arrive before the next keep-alive is acknowledged.
+   *
+   * @return false if the lease was lost first
+   */
+  private boolean awaitTimeToWork() throws InterruptedException {
+    CountDownLatch loss = new CountDownLatch(1);
+    lease.onLost(reason -> loss.countDown());
+    while (deadlines.untilSigterm().isNegative() || !lease.isValid()) {
+      if (loss.await(deadlines.tick().toMillis(), TimeUnit.MILLISECONDS)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** After a failure, a log filter or a mailer may finish, but the next attempt is waiting. */
@@ -142,7 +178,8 @@ final class JobAttempt {
     }
     if (plan.rules().childrenMustFinish() && hasTerminated(job, Job.Role.WORK)) {
       output.say(
-          "the work is unfinished: let the command wait for its children, or raise --children-wait");
+          "the work is unfinished: let the command wait for its children or stop them, or raise --children-wait"
+              + " (with 'holdfast lock', 0s terminates them without failing)");
       return Outcome.TIMED_OUT;
     }
     if (lease.period().isPresent()) {
@@ -194,9 +231,37 @@ final class JobAttempt {
             output.progress("keep-alives are not being acknowledged; the lease may be lost soon"));
     lease.onLost(reason -> loseTo(job, reason));
     if (!plan.maxHold().equals(Durations.FOREVER)) {
-      Thread timer = new Thread(() -> endIfOverdue(job), "max-hold");
-      timer.setDaemon(true);
-      timer.start();
+      inBackground("max-hold", () -> endIfOverdue(job));
+    }
+    inBackground("sigterm", () -> at(deadlines::untilSigterm, () -> endBeforeLoss(job)));
+    inBackground("sigkill", () -> at(deadlines::untilSigkill, job::kill));
+  }
+
+  /** After {@code --max-hold} the job has its SIGTERM, and the lease is meant to run out. */
+  private void endBeforeLoss(Job job) {
+    if (!holdLeft().isZero()) {
+      loseTo(job, LossReason.EXPIRED);
+    }
+  }
+
+  private static void inBackground(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  /** Waits for a deadline that can move, and then acts, unless the job is gone. */
+  private void at(Supplier<Duration> until, Runnable action) {
+    try {
+      for (Duration left = until.get(); !left.isNegative(); left = until.get()) {
+        long nanos = Durations.shorter(left, deadlines.tick()).toNanos();
+        if (jobIsGone.await(nanos, TimeUnit.NANOSECONDS)) {
+          return;
+        }
+      }
+      action.run();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -216,7 +281,7 @@ final class JobAttempt {
   }
 
   private void stop(Job job) throws InterruptedException {
-    job.stop(signals.reachOfStop(), plan.stopsCommandFirst(), holdLeft());
+    job.stop(signals.reachOfStop(), signals.isStopBySigint(), plan.stopsCommandFirst(), holdLeft());
     working = false;
     output.name(job.terminated(), false);
     if (plan.rules().keepAfterFailure()) {
@@ -237,7 +302,12 @@ final class JobAttempt {
   }
 
   private void loseTo(Job job, LossReason reason) {
-    revoked = reason == LossReason.REVOKED;
+    if (reason == LossReason.REVOKED) {
+      revoked = true;
+    }
+    if (revoked || reason == LossReason.SESSION_ENDED) {
+      deadlines.lift();
+    }
     if (working && !lost.getAndSet(true)) {
       output.say("the lease on " + lease.lock() + " is lost (" + reason + "); ending the command");
       end(job);

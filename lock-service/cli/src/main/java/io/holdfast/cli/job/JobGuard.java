@@ -1,5 +1,6 @@
 package io.holdfast.cli.job;
 
+import io.holdfast.cli.common.StopSignals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,9 +30,6 @@ final class JobGuard {
    */
   private static final Path UPTIME = Path.of("/proc/uptime");
 
-  /** Exit codes above this tell of a signal. */
-  static final int SIGNALLED = 128;
-
   /**
    * Ends every process that has a mark, or was seen to descend from one that has: SIGTERM, then
    * SIGKILL. What a process starts after its SIGTERM is left alone while it lives, because that is
@@ -43,9 +42,13 @@ final class JobGuard {
    * after the limit then proves that no later limit was written before it, however slowly the shell
    * reads. Times are hundredths of a second.
    *
+   * <p>The word {@code until} has that limit, and the time by which the job must be dead. At the
+   * limit, or when the pipe closes, the guard acts alone. It repeats no SIGTERM of a running grace.
+   *
    * <p>The word {@code end} has the time until which the processes may finish by themselves. Before
-   * that time, {@code first} sends SIGTERM to the command, and {@code outsiders} to those outside
-   * this process's group. The guard reports the processes that it signals on its output, but no
+   * that time, {@code first} sends SIGTERM to the command, and {@code missed} to those outside this
+   * process's group, or that ignore SIGINT. After {@code no-daemons}, that time ends with the last
+   * process that is work. The guard reports the processes that it signals on its output, but no
    * more than fit into a pipe. If it acts alone, it also names them on standard error, afterwards,
    * because that write can block.
    *
@@ -59,7 +62,8 @@ final class JobGuard {
   private static final String SCRIPT =
       """
       trap '' HUP INT QUIT TERM TSTP PIPE
-      marks=$1 grace_alone=$2 grace=$3 tick=$4 limit=$5 command= ending= known= named= names= works= count=0
+      marks=$1 grace=$2 tick=$3 limit=$4 last=$5
+      command= ending= known= named= names= works= no_daemons= count=0
       read -r state <"/proc/$PPID/stat" && set -- ${state##*) } && home=$4 home_group=$3
       read_clock() { read -r now _ </proc/uptime && now=${now%.*}${now#*.}; }
       runs() { # and is no zombie without threads, and may be ended by us; sets born, group, session
@@ -114,6 +118,13 @@ final class JobGuard {
           kind=WORK works=yes
         fi
       }
+      has_work() (
+        for process in $found; do
+          runs "$process" && classify
+          [ ! "$works" ] || exit 0
+        done
+        exit 1
+      )
       report_strays() {
         runs $$ && since=$born
         for process in /proc/[0-9]*; do
@@ -140,6 +151,9 @@ final class JobGuard {
         while look; [ "$found" != ' ' ] || [ $((empty += 1)) -lt 3 ]; do
           [ "$found" = ' ' ] || empty=0
           read_clock
+          if [ "$no_daemons" ] && [ "$now" -lt "$2" ] && [ $empty = 0 ] && ! has_work; then
+            set -- $((now + grace)) 0
+          fi
           if [ "$now" -ge "$1" ]; then
             report
             kill -KILL $found
@@ -151,13 +165,15 @@ final class JobGuard {
           sleep 0.1
         done
       }
-      end_outsiders() (
+      is_outside() { [ "$group" != "$home_group" ]; }
+      ignores_int() { grep -q '^SigIgn:.*[2367abef]$' "/proc/$one/status"; }
+      end_missed() ( # two tests, of which a process must pass one
         look
-        outsiders=
+        missed=
         for one in $found; do
-          ! runs "$one" || [ "$group" = "$home_group" ] || outsiders="$outsiders $one"
+          runs "$one" && { $1 || $2; } && missed="$missed $one"
         done
-        found=$outsiders
+        found=$missed
         report
         kill -TERM $found
       )
@@ -165,10 +181,12 @@ final class JobGuard {
         :
       done 3>&- &
       clock=$!
-      while read -r word value; do
+      while read -r word value more; do
         case $word in
           command) cd "/proc/$value" && command=$value ;;
-          until) limit=$value ;;
+          until) limit=$value last=${more:-$value} ;;
+          no-daemons) no_daemons=yes ;;
+          kill) last=0; break ;;
           now) [ "$value" -lt "$limit" ] || break ;;
           end)
             read_clock
@@ -183,14 +201,21 @@ final class JobGuard {
             ending=$value
             ;;
           first) [ ! -e stat ] || kill -TERM $command ;;
-          outsiders) read_clock; [ "$now" -ge "${ending:-0}" ] || end_outsiders ;;
+          missed) read_clock; [ "$now" -ge "${ending:-0}" ] || end_missed "$value" "$more" ;;
           *) break ;;
         esac
       done
       kill -KILL $clock
       read_clock
-      [ "$word" = done ] || end_by $((now + grace_alone < limit ? now + grace_alone : limit)) 0
-      [ ! "$names" ] || printf 'holdfast: the watchdog terminated %s\\n' "${names#, }" | tr -c ' -~\\n' '?' >&3
+      if [ "$word" != done ]; then
+        last=$((now + grace < last ? now + grace : last)) no_daemons= sigterm=0
+        if [ "$ending" ]; then
+          if [ "$now" -ge "$ending" ]; then sigterm=$last; else kill -KILL $!; fi
+        fi
+        end_by $last $sigterm
+        [ ! "$names" ] || echo alone
+      fi
+      [ ! "$names" ] || [ "$word" = kill ] || printf 'holdfast: the watchdog terminated %s\\n' "${names#, }" | tr -c ' -~\\n' '?' >&3
       wait
       """;
 
@@ -214,6 +239,7 @@ final class JobGuard {
   private Process script;
   private @Nullable Process command;
   private boolean ending;
+  private boolean awaitsDaemons = true;
   private long endTime = Long.MAX_VALUE;
   private final StringBuilder reports = new StringBuilder();
 
@@ -237,10 +263,10 @@ final class JobGuard {
             SCRIPT,
             "guard",
             marks.pattern(),
-            Long.toString(terms.graceWithoutUs().toMillis() / 10),
             Long.toString(TimeUnit.MILLISECONDS.convert(terms.grace()) / 10),
-            BigDecimal.valueOf(terms.wordMillis(), 3).toPlainString(),
-            limit())
+            BigDecimal.valueOf(terms.deadlines().tick().toMillis(), 3).toPlainString(),
+            timeAfter(JobDeadlines::silence),
+            timeAfter(JobDeadlines::untilSigkill))
         .redirectError(Redirect.INHERIT)
         .start();
   }
@@ -259,8 +285,8 @@ final class JobGuard {
   }
 
   /** Reads the time before the lease, so that a pause between the two makes the limit earlier. */
-  private String limit() throws IOException {
-    return Long.toString(now() + terms.silenceMillis() / 10);
+  private String timeAfter(Function<JobDeadlines, Duration> wait) throws IOException {
+    return Long.toString(now() + wait.apply(terms.deadlines()).toMillis() / 10);
   }
 
   private static long now() throws IOException {
@@ -284,10 +310,14 @@ final class JobGuard {
 
   /** Lets the job go on, until a process has ended. */
   void prolongWhile(Process running) throws InterruptedException {
-    while (!running.waitFor(terms.wordMillis(), TimeUnit.MILLISECONDS)) {
+    while (!running.waitFor(terms.deadlines().tick().toMillis(), TimeUnit.MILLISECONDS)) {
       try {
         revive();
-        tell("until " + limit());
+        tell(
+            "until "
+                + timeAfter(JobDeadlines::silence)
+                + " "
+                + timeAfter(JobDeadlines::untilSigkill));
       } catch (IOException later) {
         // The former limit stays.
       }
@@ -324,9 +354,22 @@ final class JobGuard {
     tell("first");
   }
 
-  /** After {@link #announceEnd}, sends SIGTERM to those that a signal to our group has missed. */
-  void terminateOutsideGroup() {
-    tell("outsiders");
+  /** After {@link #announceEnd}, sends SIGTERM to those that a signal has missed. */
+  void terminateMissed(boolean outsideGroup, boolean ignoringSigint) {
+    tell(
+        "missed "
+            + (outsideGroup ? "is_outside " : "false ")
+            + (ignoringSigint ? "ignores_int" : "false"));
+  }
+
+  /** Call it before {@link #announceEnd}. */
+  synchronized void awaitNoDaemons() {
+    awaitsDaemons = false;
+  }
+
+  /** Sends SIGKILL to the whole job. */
+  void kill() {
+    tell("kill");
   }
 
   /** Whether a process is in this one's group. One that has exited counts as a member. */
@@ -361,9 +404,18 @@ final class JobGuard {
     return STRAY.matcher(reports).results().map(it -> it.group(1)).distinct().toList();
   }
 
-  synchronized boolean failedToStart() {
+  boolean failedToStart() {
+    return hasReported(NOT_STARTED);
+  }
+
+  /** Whether the ended script has signalled a process without an order to end the job. */
+  boolean hasActedAlone() {
+    return hasReported("alone");
+  }
+
+  private synchronized boolean hasReported(String line) {
     readReports();
-    return reports.toString().lines().anyMatch(NOT_STARTED::equals);
+    return reports.toString().lines().anyMatch(line::equals);
   }
 
   private void readReports() {
@@ -406,12 +458,15 @@ final class JobGuard {
   }
 
   private static boolean wasKilled(Process process) {
-    return !process.isAlive() && process.exitValue() > SIGNALLED;
+    return !process.isAlive() && process.exitValue() > StopSignals.SIGNALLED;
   }
 
   private void tellState() {
     if (command != null && command.isAlive()) {
       tell("command " + command.pid());
+    }
+    if (!awaitsDaemons) {
+      tell("no-daemons");
     }
     if (ending) {
       tell("end " + endTime);

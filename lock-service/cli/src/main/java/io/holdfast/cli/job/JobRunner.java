@@ -62,15 +62,17 @@ final class JobRunner {
       paramLabel = "DURATION",
       defaultValue = "10s",
       description =
-          "How long the lock outlives a crash of this process, within the cluster's bounds"
-              + " (default: ${DEFAULT-VALUE}).")
+          "Terminate the command if no keep-alive is acknowledged in this time, within the cluster's"
+              + " bounds. The lock of a dead host is free after this time plus --grace (default:"
+              + " ${DEFAULT-VALUE}).")
   private Duration ttl;
 
   @Option(
       names = "--grace",
       paramLabel = "DURATION",
       defaultValue = "10s",
-      description = "Time between SIGTERM and SIGKILL (default: ${DEFAULT-VALUE}).")
+      description =
+          "Time between SIGTERM and SIGKILL. The lock of a dead host is free that much later (default: ${DEFAULT-VALUE}).")
   private Duration grace;
 
   @Option(
@@ -158,17 +160,25 @@ final class JobRunner {
             unclosed.remove(session);
           }
         };
-    HoldfastClient client = connection.client(ttl).ownerName(process).listener(listener).build();
+    HoldfastClient client =
+        connection
+            .client(ttl)
+            .sessionGrace(JobDeadlines.sessionGrace(grace))
+            .ownerName(process)
+            .listener(listener)
+            .build();
     OrderlyExit exit =
         new OrderlyExit(client, output::endBySignal, () -> adviseOf(unclosed, output));
     JobAttempt.Plan plan =
         new JobAttempt.Plan(command, grace, stopsCommandFirst, maxHold, periodOptions, rules);
-    try (JobSignals signals = new JobSignals();
+    JobSignals signals = new JobSignals();
+    try (signals;
         client) {
       exit.install();
       return turn.take(wanted(client), lease -> new JobAttempt(lease, plan, exit, signals, output));
     } finally {
       exit.remove();
+      signals.dieIfCtrlCEndedCommand(output::endBySignal);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.cli.job;
 
 import io.holdfast.cli.common.Signals;
+import io.holdfast.cli.common.StopSignals;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets HUP, USR1, USR2 and a terminal's Ctrl-C reach the job, once each, while the lock stays held.
  * Before the job starts they end {@code holdfast lock}. SIGTERM and any other INT are stop signals,
- * which always end it.
+ * which always end it. So is a Ctrl-C after the command has exited.
  *
  * <p>The job is in this process's group, so it has already received a signal that was sent to the
  * group, and <b>must not get it again</b>: many programs skip their clean-up at the second one. A
@@ -39,6 +40,11 @@ final class JobSignals implements AutoCloseable {
   /** The witness has got a signal for which the command may have been started too late. */
   private boolean mayHaveMissedIt;
 
+  private boolean gotCtrlC;
+
+  /** Null while the command may run. */
+  private @Nullable Integer exitCode;
+
   private record Witnesses(SignalWitness inGroup, SignalWitness outsideGroup) {
     Witnesses() {
       this(SignalWitness.inGroup(), SignalWitness.outsideGroup());
@@ -57,7 +63,7 @@ final class JobSignals implements AutoCloseable {
         IntConsumer handler =
             number -> {
               if (!leaveToJob(name)) {
-                System.exit(JobGuard.SIGNALLED + number);
+                StopSignals.dieOf(name, number);
               }
             };
         formerHandlers.add(Signals.unlessIgnored(name, handler));
@@ -88,6 +94,30 @@ final class JobSignals implements AutoCloseable {
     return now.outsideGroup().isSignalledWithin(UNTIL_ALL) ? Job.Reach.ALL : Job.Reach.GROUP;
   }
 
+  /** Whether the stop signal is a SIGINT that was sent to the group. */
+  boolean isStopBySigint() {
+    Witnesses now = witnesses;
+    return now != null && now.inGroup().isSignalled() && now.inGroup().wasKilledBy(SIGINT);
+  }
+
+  /** Notes the exit of the command, and returns whether it has failed after a Ctrl-C. */
+  synchronized boolean commandExited(int code) {
+    exitCode = code;
+    return gotCtrlC && code != 0;
+  }
+
+  /** Does not return if a Ctrl-C has ended the command, so that it ends the calling script too. */
+  void dieIfCtrlCEndedCommand(Runnable report) {
+    if (hasCtrlCEndedCommand()) {
+      report.run();
+      StopSignals.dieOf("INT", SIGINT);
+    }
+  }
+
+  private synchronized boolean hasCtrlCEndedCommand() {
+    return gotCtrlC && exitCode != null && exitCode == StopSignals.SIGNALLED + SIGINT;
+  }
+
   /** Whether this process has been signalled with its group, and has yet to act on it. */
   boolean isGroupSignalled() {
     Witnesses now = witnesses;
@@ -106,8 +136,11 @@ final class JobSignals implements AutoCloseable {
       return false;
     }
     boolean sentToGroup = isGroupSignalled();
-    if (name.equals("INT") && !(sentToGroup && hasTerminal())) {
-      return false;
+    if (name.equals("INT")) {
+      if (exitCode != null || !sentToGroup || !hasTerminal()) {
+        return false;
+      }
+      gotCtrlC = true;
     }
     if (sentToGroup && !showsStopSignal()) {
       closeWitnesses();

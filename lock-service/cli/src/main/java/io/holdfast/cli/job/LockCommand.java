@@ -42,15 +42,25 @@ import picocli.CommandLine.Spec;
           + " --stop-command-first. If the command gets it too, as from timeout or systemd, it is not"
           + " repeated: the job has --grace to finish (10s if that is forever), and is then"
           + " terminated. On Linux, processes that the signal missed receive SIGTERM when the"
-          + " command exits. A lost lease and --max-hold cut these waits short.",
+          + " command exits. A lost lease and --max-hold cut these waits short. The job is in the"
+          + " process group of 'holdfast lock', so its 'kill 0' is a stop signal too; signal its"
+          + " processes by their IDs instead.",
       "",
-      "If the lease is lost, the command and its descendants receive SIGTERM,"
-          + " then SIGKILL after --grace; the next holder may already be running. On"
-          + " Linux they are also terminated before the lock is released if the"
-          + " command exits or 'holdfast lock' is killed, and with SIGKILL if it"
-          + " stays suspended until the lease expires. If the whole machine is"
-          + " suspended, they are terminated just after it resumes; until then only"
-          + " the fencing token protects the resource.",
+      "After a stop signal, or a Ctrl-C that has ended the command, 'holdfast lock' releases the lock"
+          + " and dies of that signal, so that a calling script stops too.",
+      "",
+      "If the lease is lost, the command and its descendants receive SIGTERM, then SIGKILL after"
+          + " --grace. The session lasts for --ttl plus --grace, so the job of a host that is cut off"
+          + " is dead before its lock can move. On Linux that also holds if 'holdfast lock' is"
+          + " suspended or killed. In these cases a --grace of forever counts as 10s, and the"
+          + " cluster's maximum TTL can shorten it. If the whole machine is suspended, the job is"
+          + " terminated just after it resumes; until then only the fencing token protects the"
+          + " resource.",
+      "",
+      "On Linux, processes that the command leaves behind may finish under the lock for"
+          + " --children-wait, or for at most --grace if it has failed. Then they are terminated,"
+          + " and a success becomes exit code 76 unless all of them may be daemons, which have left"
+          + " the command's session (setsid).",
       "",
       "A watchdog shell process enforces this; do not kill or suspend it"
           + " together with 'holdfast lock'. It misses processes that you lack"
@@ -58,22 +68,20 @@ import picocli.CommandLine.Spec;
           + " and orphans of a login session, so put su or sudo before 'holdfast"
           + " lock', not after it. Start a daemon that must outlive the command"
           + " through the service manager, or with 'prlimit --locks=unlimited env -u"
-          + " HOLDFAST_JOB setsid -f'.",
+          + " HOLDFAST_JOB setsid -f'. As process 1 of a container, 'holdfast lock' runs under"
+          + " tini, which reaps the job's orphans; add it to your own images.",
       "",
       "For a cron job, use 'holdfast once'. This command also takes a period, from --cron, --every or --period."
           + " Exit code 0 of the command records its success, and then the period is never granted again."
           + " A host that waits is a standby: it runs the command if the holder fails or dies. The command"
           + " receives the beginning of its period in HOLDFAST_PERIOD, with the offset of --zone, and"
-          + " the number of its attempt in HOLDFAST_ATTEMPT. Processes that it leaves behind may finish"
-          + " under the lock for --children-wait, or for at most --grace if it has failed."
-          + " Those that remain are terminated and named, and the command's"
-          + " exit code still decides the outcome. See docs/periods.md.",
+          + " the number of its attempt in HOLDFAST_ATTEMPT. See docs/periods.md.",
       "",
       "The command may take further locks with 'holdfast acquire --session $HOLDFAST_SESSION'. They are"
           + " renewed with its own, and released when it exits.",
       "",
       "Exit codes: that of the command; 75 or --skip-exit-code the command was skipped, 76 the"
-          + " lease was lost or --max-hold elapsed while the command ran, 126 or 127 the command could not be started,"
+          + " lease was lost, --max-hold elapsed or unfinished work was terminated, 126 or 127 the command could not be started,"
           + " 128 + N signal N ended 'holdfast lock' (SIGQUIT only prints its threads); before the"
           + " command runs also 1 refused, 2 usage, 3 outcome unknown, 4 unavailable. With a period, 3 can also mean that"
           + " the command succeeded, but that this may be unrecorded. With a period or --skip-exit-code, a command"
@@ -101,7 +109,7 @@ public final class LockCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       description =
           "Keep the lock taken for this long after the command has exited with 0, at most 24h."
-              + " This process does not wait for that.")
+              + " This process does not wait for that. Requires --wait.")
   private Duration keepFor = Duration.ZERO;
 
   @Option(
@@ -113,8 +121,9 @@ public final class LockCommand implements Callable<Integer> {
       names = "--children-wait",
       paramLabel = "DURATION",
       description =
-          "How long processes that the command leaves behind may run on under the lock (default:"
-              + " 0s; with a period --grace, or 10s if that is forever).")
+          "How long processes that the command leaves behind may run on under the lock. With 0s they"
+              + " are terminated at once, and that is no failure (default: --grace, or 10s if that is"
+              + " forever; without a period, daemons are not waited for).")
   private Duration childrenWait = Duration.ZERO;
 
   @Mixin private JobExitCodes exitCodes;
@@ -125,18 +134,13 @@ public final class LockCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     JobOutput output = JobOutput.immediate(spec.commandLine().getErr());
     Optional<PeriodOptions.Named> period = runner.prepare(Instant.now(), output);
-    checkOptions(period.isPresent(), output);
+    checkOptions(period.isPresent());
     if (period.isPresent()) {
       ClientLogLines.show(true);
     }
-    if (period.isPresent() && !isGiven("--children-wait")) {
-      childrenWait = Job.untilSigterm(runner.grace());
-    }
-    // Scripts rely on this command to terminate their helpers, so that is no failure here.
-    JobAttempt.Rules rules = new JobAttempt.Rules(childrenWait, false, keepFor, keepAfterFailure);
     return runner.inSession(
         "holdfast lock",
-        rules,
+        rules(period.isPresent()),
         output,
         (wanted, attempt) -> {
           Optional<Lease> lease =
@@ -154,7 +158,17 @@ public final class LockCommand implements Callable<Integer> {
         });
   }
 
-  private void checkOptions(boolean hasPeriod, JobOutput output) {
+  private JobAttempt.Rules rules(boolean hasPeriod) {
+    boolean isChosen = isGiven("--children-wait");
+    return new JobAttempt.Rules(
+        isChosen ? childrenWait : Job.finite(runner.grace()),
+        isChosen || hasPeriod,
+        !isChosen || !childrenWait.isZero(),
+        keepFor,
+        keepAfterFailure);
+  }
+
+  private void checkOptions(boolean hasPeriod) {
     for (String option : List.of("--keep-for", "--shared", "--semaphore")) {
       if (hasPeriod && isGiven(option)) {
         throw runner.usage(option + " cannot be combined with a period; remove it");
@@ -173,8 +187,8 @@ public final class LockCommand implements Callable<Integer> {
       throw runner.usage("--keep-after-failure requires --keep-for");
     }
     if (!keepFor.isZero() && !isGiven("--wait")) {
-      output.say(
-          "warning: without --wait, each host waits for --keep-for to end and then runs the"
+      throw runner.usage(
+          "without --wait, each host waits for --keep-for to end and then runs the"
               + " command. Add --wait 0s to skip it, or else --wait forever. To run it once per"
               + " period, replace --keep-for with --every");
     }

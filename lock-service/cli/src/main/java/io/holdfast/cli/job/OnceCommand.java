@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
           + " command's own, 76 the work was terminated or the lease lost, 126 or 127 the command"
           + " could not be started, 3 its success may be unrecorded. Without an attempt: 75 the"
           + " period is superseded or out of attempts, or the wait has ended; 1 refused, 2 usage,"
-          + " 3 outcome unknown, 4 unavailable. 128 + N signal N ended 'holdfast once'.",
+          + " 3 outcome unknown, 4 unavailable. A shell reports 128 + N if 'holdfast once' has died of signal N.",
       "",
       "Examples:",
       "  holdfast once jobs/report --cron '0 3 * * 1-5' --zone UTC -- ./report.sh",
@@ -154,7 +154,7 @@ public final class OnceCommand implements Callable<Integer> {
                 String.join(",", runner.connection().addresses())));
     return runner.inSession(
         "holdfast once",
-        new JobAttempt.Rules(childrenWait, true, Duration.ZERO, false),
+        new JobAttempt.Rules(childrenWait, true, true, Duration.ZERO, false),
         output,
         (wanted, attempts) -> {
           PeriodLock standby = runner.periodOptions().apply(wanted, period).standBy();

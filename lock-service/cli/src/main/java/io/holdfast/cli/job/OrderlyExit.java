@@ -1,6 +1,7 @@
 package io.holdfast.cli.job;
 
 import io.holdfast.cli.common.CleanUp;
+import io.holdfast.cli.common.StopSignals;
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a signal does to {@code holdfast lock}, at whatever moment it comes: first the job ends, if
  * there is one, then the session with its lock or its place in the queue. After the signal no job
- * starts, and the methods here do not return: the process is about to end with the signal's code.
+ * starts, and the methods here do not return: the process is about to die of it.
  */
 final class OrderlyExit {
   /** How long the JVM may take to start the hook for a signal that it has received. */
@@ -20,7 +21,7 @@ final class OrderlyExit {
 
   private static final long DISPATCH_POLL_MILLIS = 10;
 
-  private final Thread hook;
+  private final Runnable hook;
   private final Runnable afterClose;
 
   // All guarded by this.
@@ -38,27 +39,20 @@ final class OrderlyExit {
    * @param afterClose runs on every exit, when the client has had its time to close
    */
   OrderlyExit(HoldfastClient client, Runnable report, Runnable afterClose) {
-    this.hook = new Thread(() -> leave(client, report), "end-command");
+    this.hook = () -> leave(client, report);
     this.afterClose = afterClose;
   }
 
   synchronized void install() throws InterruptedException {
-    changeHooks(() -> Runtime.getRuntime().addShutdownHook(hook));
+    signalled |= !StopSignals.add(hook);
+    stayIfSignalled();
   }
 
   /** Call it when the client is closed. */
   synchronized void remove() throws InterruptedException {
     stayIfSignalled();
     afterClose.run();
-    changeHooks(() -> Runtime.getRuntime().removeShutdownHook(hook));
-  }
-
-  private void changeHooks(Runnable change) throws InterruptedException {
-    try {
-      change.run();
-    } catch (IllegalStateException alreadyExiting) {
-      signalled = true;
-    }
+    signalled |= !StopSignals.remove(hook);
     stayIfSignalled();
   }
 

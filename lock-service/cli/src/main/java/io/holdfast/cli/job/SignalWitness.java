@@ -1,5 +1,6 @@
 package io.holdfast.cli.job;
 
+import io.holdfast.cli.common.StopSignals;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
@@ -77,7 +78,7 @@ final class SignalWitness {
     try {
       return cat != null
           && cat.waitFor(ECHO_MILLIS_MAX, TimeUnit.MILLISECONDS)
-          && cat.exitValue() == JobGuard.SIGNALLED + signal;
+          && cat.exitValue() == StopSignals.SIGNALLED + signal;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

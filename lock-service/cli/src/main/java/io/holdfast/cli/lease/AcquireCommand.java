@@ -43,8 +43,8 @@ import picocli.CommandLine.Spec;
           + " until the session ends: 'holdfast locks LOCK' shows that session, and 'holdfast"
           + " end-sessions' ends it.",
       "",
-      "Exit codes: 0 granted, 1 busy or refused, 2 usage, 3 outcome unknown, 4 unavailable, 128 + N"
-          + " ended by signal N.",
+      "Exit codes: 0 granted, 1 busy or refused, 2 usage, 3 outcome unknown, 4 unavailable. After"
+          + " signal N it dies of that signal, which a shell reports as 128 + N.",
       "",
       "Example:",
       "  holdfast acquire orders/42 --ttl 30s --wait 5s"
@@ -59,9 +59,8 @@ public final class AcquireCommand implements Callable<Integer> {
   @Option(
       names = "--ttl",
       paramLabel = "DURATION",
-      defaultValue = "10s",
-      description = "TTL of the session that holds the lock (default: ${DEFAULT-VALUE}).")
-  private Duration ttl;
+      description = "How long the lock is held unless it is renewed. Required without --session.")
+  private Duration ttl = Duration.ZERO;
 
   @Option(
       names = "--session",
@@ -92,6 +91,12 @@ public final class AcquireCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    if (session == 0 && !spec.commandLine().getParseResult().hasMatchedOption("--ttl")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "nothing renews the lock after this command, so say how long it must last: add --ttl, as"
+              + " in --ttl 10m, or --session. To hold it while a command runs, use 'holdfast lock'");
+    }
     if (session == 0 && ttl.equals(Durations.FOREVER)) {
       throw new ParameterException(
           spec.commandLine(),
@@ -112,7 +117,7 @@ public final class AcquireCommand implements Callable<Integer> {
               lock,
               connection,
               message -> err.println("holdfast: " + message),
-              () -> acquireWhileRenewing(admin, pending));
+              () -> ttl.isZero() ? acquire(pending) : acquireWhileRenewing(admin, pending));
       if (!(answer.reply() instanceof Reply.Granted granted)) {
         printBusy(answer);
         return ExitCodes.REFUSED;

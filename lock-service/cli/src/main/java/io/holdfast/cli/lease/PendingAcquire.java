@@ -3,6 +3,7 @@ package io.holdfast.cli.lease;
 import io.holdfast.api.Reply;
 import io.holdfast.cli.common.CleanUp;
 import io.holdfast.cli.common.Connection;
+import io.holdfast.cli.common.StopSignals;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.Problem;
 import io.holdfast.cli.http.Response;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * grant</b>. Nobody else knows them, so a later grant would block the lock for a whole TTL.
  *
  * <p>A session that was opened here is closed. In any other, only this request or its grant ends.
- * After a signal, the methods do not return: the process is about to end with the signal's code.
+ * After a signal, the methods do not return: the process is about to die of it.
  */
 final class PendingAcquire {
   /** A print blocks while a pipe is full, which must not keep a signal from ending the process. */
@@ -30,7 +31,7 @@ final class PendingAcquire {
   private final Connection connection;
   private final AdminClient admin;
   private final PrintWriter err;
-  private final Thread hook = new Thread(this::onSignal, "withdraw");
+  private final Runnable hook = this::onSignal;
 
   /** Held while the grant is printed, so that a signal does not withdraw a printed one. */
   private final ReentrantLock printing = new ReentrantLock();
@@ -50,9 +51,7 @@ final class PendingAcquire {
     this.connection = connection;
     this.admin = admin;
     this.err = err;
-    try {
-      Runtime.getRuntime().addShutdownHook(hook);
-    } catch (IllegalStateException alreadyExiting) {
+    if (!StopSignals.add(hook)) {
       signalled = true;
     }
   }
@@ -111,9 +110,7 @@ final class PendingAcquire {
   /** Call it on every way out. */
   void end() throws InterruptedException {
     withdraw();
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException alreadyExiting) {
+    if (!StopSignals.remove(hook)) {
       signalled = true;
     }
     stayIfSignalled();

@@ -37,7 +37,9 @@ class JobGuardTest {
 
   @BeforeEach
   void startGuard() throws IOException {
-    guard = new JobGuard(new Job.Terms(() -> LONG, () -> LONG, Durations.FOREVER));
+    guard =
+        new JobGuard(
+            new Job.Terms(new JobDeadlines(LONG, Duration.ZERO, () -> LONG), Durations.FOREVER));
   }
 
   @AfterEach

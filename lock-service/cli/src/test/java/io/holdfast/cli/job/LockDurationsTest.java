@@ -11,6 +11,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.LockInfo;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -93,6 +94,8 @@ class LockDurationsTest {
         new RunningCommand(line("--wait=0s --keep-for=1h --max-hold=1s --grace=2m", script));
     await("SIGTERM").until(() -> Files.exists(folder.resolve("cleaning")));
     assertThat(keptHolds()).containsExactly(false);
+    // The service's limit for the hold is now less than a grace away, which is no loss.
+    await("no loss").during(Duration.ofSeconds(6)).until(() -> !job.output().contains("is lost"));
 
     Files.createFile(folder.resolve("go"));
     assertThat(job.awaitExit()).isEqualTo(ExitCodes.LEASE_LOST);
@@ -121,12 +124,18 @@ class LockDurationsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"--keep-for=1s --wait=forever", "--keep-for=0s"})
+  void aKeepWhoseWaitIsChosenOrDoesNotMatterIsAccepted(String options) throws Exception {
+    assertThat(new RunningCommand(line(options, "true")).awaitExit()).isZero();
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "--keep-for=25h,       2, --keep-for must be at most 24h",
     "--keep-for=forever,   2, --keep-for must be at most 24h",
     "--keep-after-failure, 2, requires --keep-for",
     "--max-hold=0s,        2, --max-hold must be from 1ms",
-    "--keep-for=1s,        0, Add --wait 0s to skip it"
+    "--keep-for=1s,        2, Add --wait 0s to skip it"
   })
   void aMistakeIsExplained(String options, int exitCode, String message) throws Exception {
     RunningCommand job = new RunningCommand(line(options, "true"));

@@ -232,19 +232,31 @@ class OnceTest {
     "once --every=1h --children-wait=100ms, env,    76, failed",
     "once --every=1h --children-wait=100ms, setsid, 0,  succeeded",
     "once --every=1h --children-wait=1h --max-hold=1s, env, 76, failed",
-    "lock --every=1h --grace=100ms,         env,    0,  succeeded",
-    "lock --every=1h --grace=1h --children-wait=100ms, env, 0, succeeded",
-    "lock --grace=1h,                       env,    0,  ''"
+    "once --every=1h --children-wait=0s,    env,    76, failed",
+    "lock --every=1h --grace=100ms,         env,    76, failed",
+    "lock --every=1h --grace=1h --children-wait=100ms, env, 76, failed",
+    "lock --every=1h --children-wait=0s,    env,    0,  succeeded",
+    "lock --grace=100ms,                    env,    76, ''",
+    "lock --grace=1h --children-wait=0s,    env,    0,  ''",
+    "lock --grace=1h,                       setsid, 0,  ''"
   })
   void childrenThatOutlastTheLimitAreNamed(
       String options, String start, int exitCode, String outcome) throws Exception {
     String script =
         start + " sleep 600 & echo $! >$0/runs; until grep -q sleep /proc/$!/comm; do :; done";
     assertThat(output(job(options, script), exitCode))
-        .hasLineCount(1)
+        .hasLineCount(options.startsWith("lock") && exitCode != 0 ? 2 : 1)
         .contains("sleep (pid " + runs().get(0) + ")");
     assertThat(ClusterTest.runs(runs().get(0))).isFalse();
     assertThat(lastOutcome()).isEqualTo(outcome);
+  }
+
+  @Test
+  void aPlainLockWaitsForWorkAndThenNotForADaemon() throws Exception {
+    String writer = "while [ -e /proc/$$ ]; do :; done; sleep 1; cat >$0/runs";
+    String script = "setsid -f sleep 600; echo whole > >(" + writer + ")";
+    assertThat(output(job("lock --grace=1h", script), 0)).hasLineCount(1).contains("sleep (pid");
+    assertThat(runs()).containsExactly("whole");
   }
 
   private static void assumeRoot() {
@@ -292,8 +304,8 @@ class OnceTest {
 
   @Test
   void anUnlimitedGraceDoesNotLetAHelperKeepTheLock() {
-    assertThat(Job.untilSigterm(Durations.FOREVER)).hasSeconds(10);
-    assertThat(Job.untilSigterm(Duration.ofHours(1))).hasHours(1);
+    assertThat(Job.finite(Durations.FOREVER)).hasSeconds(10);
+    assertThat(Job.finite(Duration.ofHours(1))).hasHours(1);
   }
 
   @Test

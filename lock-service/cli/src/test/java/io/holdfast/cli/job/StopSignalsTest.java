@@ -144,6 +144,19 @@ class StopSignalsTest {
     assertSignalsStay("job got TERM", "worker got TERM");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"GROUP", "EVERY_PROCESS"})
+  void aWorkerThatIgnoresSigintGetsSigtermWhenTheCommandHasExited(Supervisor supervisor)
+      throws Exception {
+    start("lock --grace=1h", "$0 worker & exec $0 job", "job", "worker");
+
+    stop(supervisor, "INT");
+
+    assertSignalsStay("job got INT");
+    finish("job");
+    assertSignalsStay("job got INT", "worker got TERM");
+  }
+
   @Test
   void aJobThatGoesOnGetsSigtermAndThenSigkill() throws Exception {
     start("lock --grace=1s", "exec $0 job", "job");
