@@ -146,7 +146,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
             try:
                 loop.run_until_complete(asyncio.wait_for(story(world), 100 * TTL))
             finally:
-                loop.run_until_complete(world.engine._end())
+                loop.run_until_complete(world.engine.end())
                 loop.close()
         self.assertEqual((errors, world.open_lines()), ([], []))
 

@@ -87,6 +87,7 @@ class ConvergenceTest(ScriptedTest):
         self.threads.submit(self.lease().release, keep_for=60)
         self.peer.expect("release")
         closing = self.threads.submit(self.client.close)
+        self.peer.disconnect()
         repeated = self.peer.expect("release")
         self.assertEqual((repeated["keepMillis"], self.seen("closeSession")), (60_000, []))
         self.peer.answer(repeated)

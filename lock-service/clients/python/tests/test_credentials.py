@@ -176,6 +176,7 @@ class CredentialsTest(ScriptedTest):
             "token file .*exactly one line": {"token_file": self.token},
             "either token or token_file": {"token": "secret", "token_file": self.token},
             "CA file .*no certificate": {"tls_ca": self.token},
+            "the CA file": {"tls_ca": ""},
             "CA file .*incomplete": {"tls_ca": half},
             "given together": {"tls_ca": ca, "tls_key": key},
             "needs tls_ca": {"tls_certificate": ca, "tls_key": key},

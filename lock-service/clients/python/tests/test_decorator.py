@@ -10,6 +10,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import asynccontextmanager, contextmanager, nullcontext
 
 from scripted_peer import eventually
+from test_idioms import force_release
 from test_service import TIMEOUT, WithService
 
 import holdfast
@@ -309,8 +310,9 @@ class ReturnedWorkTest(WithService):
         thread = threading.Thread(target=may_end.wait, args=[TIMEOUT])
         thread.start()
         with self.connect() as client:
-            client.lock(self.name, keep_for=600)(lambda: thread)()
-        may_end.set()
+            lock = client.lock(self.name, keep_for=600)
+            lease = lock(lambda: [lock.current(), thread])()[0]
+            lease.on_lost(lambda _: may_end.set())
         self.assertTrue(self.is_held())
 
     def test_a_running_future_cannot_be_cancelled_and_reports_a_lost_lease(self):
@@ -318,7 +320,7 @@ class ReturnedWorkTest(WithService):
         future.set_running_or_notify_cancel()
         copy = self.client.lock(self.name)(lambda: future)()
         self.assertEqual((copy.cancel(), copy.running(), self.is_held()), (False, True, True))
-        self.client.close()
+        force_release(self.name)
         future.set_result(7)
         self.assertIsInstance(copy.exception(TIMEOUT), holdfast.LeaseLostError)
 
@@ -372,11 +374,20 @@ class NameTest(WithService):
         transfer = locks(lambda source, target: [it.lock for it in locks.current()])
         self.assertEqual(transfer("a", "a"), [self.name, self.name + "a"])
 
-    def test_a_string_is_one_lock_even_if_it_looks_like_a_template(self):
-        lock = self.client.lock(self.name + "/{order}")
-        with self.assertLogs("holdfast"):
-            ship = lock(lambda order: lock.current().lock)
-        self.assertEqual(ship(1), self.name + "/{order}")
+    def test_a_string_with_a_parameter_in_braces_is_refused(self):
+        for field in "{order}", "{order.id}", "{order[0]}", "{order!s}", "{order:05}":
+            lock = self.client.lock("orders/" + field)
+            job = lock.once_per(holdfast.JobPeriod.every("1h"))
+            for decorator in lock, job, self.client.locks("a", field):
+                with self.assertRaisesRegex(ValueError, "pass a function instead: lambda order: f"):
+                    decorator(lambda order: None)
+
+    def test_other_braces_are_part_of_the_name(self):
+        for field in "{orders}", "{order-service}", "{order", "{}":
+            lock = self.client.lock(self.name + field)
+            self.assertEqual(
+                lock(lambda order, lock=lock: lock.current().lock)(1), self.name + field
+            )
 
     def test_a_name_that_cannot_be_computed_is_refused(self):
         lock = self.client.lock(lambda order: order)

@@ -351,7 +351,7 @@ class LifetimeTest(ScriptedTest):
             self.lease()
             loop = self.client._current.loop
             self.addCleanup(loop.join)
-            self.addCleanup(loop.shut_down)
+            self.addCleanup(self.client._current.close)
             del self.client
             eventually(lambda: gc.collect() >= 0 and "'a' was dropped" in str(logs.output))
         self.assertTrue(loop.is_usable())

@@ -325,6 +325,7 @@ class ReleaseTest(ScriptedTest):
         self.assertNotIn("outcome", self.peer.expect("release"))
         self.assertIsInstance(running.exception(TIMEOUT), holdfast.LeaseLostError)
         closing = self.threads.submit(self.client.close)
+        self.peer.disconnect()
         self.peer.answer(self.peer.expect("release"))
         self.peer.answer(self.peer.expect("closeSession"))
         closing.result(TIMEOUT)
@@ -346,4 +347,4 @@ class ReleaseTest(ScriptedTest):
         self.peer.answer(request, outcome="granted", grants=[{"lock": "a", "token": 1}], **GRANT)
         self.peer.answer(self.expect_outcome("given-back"))
         cancelling.result(TIMEOUT)
-        self.lease("next")  # The client has read the answer, so closing repeats no release.
+        self.lease("next")

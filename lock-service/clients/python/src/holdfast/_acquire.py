@@ -9,11 +9,11 @@ from ._connection import CREDENTIAL_ERRORS, Message
 from ._cycles import Cycles
 from ._errors import AcquireTimeoutError, HoldfastError, deadlock
 from ._holds import Grant, Hold, Keep, Pending, RunOutcome, grants_in
-from ._link import Call, Moment, Scope, SessionEndedError, failure
+from ._link import Call, Moment, SessionEndedError, failure
 from ._loop import first
 from ._periods import instant_in, warn_of_mismatch
 from ._session import Session
-from ._threads import Outcome, log
+from ._threads import log
 
 WAIT_SECONDS_MAX = 24 * 60 * 60
 NO_TOKEN = 2**63 - 1
@@ -84,7 +84,7 @@ class Acquisition:
         self._terms = terms
         self._locks = terms.locks
         self._wait_end = wait_end
-        self._number = session.open_number(self)
+        self._number = session.open_number()
         loop = session.link.loop
         self._pending = Pending(self._locks, loop.create_future(), loop.create_future())
         self._pending.in_cycle = cycles.closed_by_another if terms.waiter else None
@@ -136,6 +136,9 @@ class Acquisition:
             if self._call.uncertain and not session.ended.done():
                 withdrawal = session.link.loop.spawn(self._withdraw())
                 session.holds.leftovers.add(self._terms.waiter, withdrawal)
+                if self._terms.has_period:
+                    session.period_withdrawals.add(withdrawal)
+                    withdrawal.add_done_callback(session.period_withdrawals.discard)
             else:
                 session.close_number(self._number)
 
@@ -148,9 +151,10 @@ class Acquisition:
         held = reply.get("held", not reply.get("repeated"))
         if held and seconds > 0 and self._pending.lost.isdisjoint(grants):
             holds = [session.holds.add(grant, seconds, self._terms.waiter) for grant in grants]
+            for hold in holds:
+                hold.received = holds[0].received
             if self._terms.has_period:
                 holds[0].period, holds[0].attempt = instant_in(reply, "period"), reply["attempt"]
-                holds[0].received = Outcome()
             return holds
         for grant in grants:
             self._give_back(grant)
@@ -218,7 +222,7 @@ class Acquisition:
             if time.monotonic() >= until:
                 return reply
 
-    async def _settle(self, deadline: float, scope: Scope | None = None) -> Message | None:
+    async def _settle(self, deadline: float) -> Message | None:
         """Makes sure that no attempt waits or will run. Returns a grant or skip that one got."""
         session, number = self._session, self._number
         refusal = None
@@ -228,13 +232,13 @@ class Acquisition:
                 lambda: session.request("release", number, lock=self._locks[0], token=NO_TOKEN)
             )
             use_up.uncertain = True
-            reply, _ = await session.call(use_up, deadline, scope)
+            reply, _ = await session.call(use_up, deadline)
             if reply.get("error") == "not-holder":
                 return None
             if reply.get("error") in CREDENTIAL_ERRORS:
                 refusal = reply  # It has not reached the log, so the id may still be unused.
         cancel = {"op": "cancelWait", "session": session.id, "requestId": number}
-        reply, _ = await session.call(Call(lambda: cancel, uncertain=True), deadline, scope)
+        reply, _ = await session.call(Call(lambda: cancel, uncertain=True), deadline)
         if reply["ok"]:
             if refusal and reply.get("outcome") == "ended":
                 raise failure(refusal, True)
@@ -244,17 +248,6 @@ class Acquisition:
         ):
             raise failure(reply, True)
         return None  # The stored answer to the acquire; or its id is forgotten, so holds nothing.
-
-    def may_have_period(self) -> bool:
-        """Whether it may have a period, now or later, that the client has not heard of."""
-        return self._terms.has_period and self._call.uncertain
-
-    async def withdraw_at_close(self, deadline: float, scope: Scope) -> None:
-        """Ends the wait for a period, and gives back a grant. The session has ended here."""
-        for grant in grants_in(await self._settle(deadline, scope) or {}):
-            fields = grant._asdict() | {"outcome": "given-back"}
-            with self._session.numbered_call("release", **fields) as call:
-                await self._session.call(call, deadline, scope)
 
     async def _withdraw(self) -> None:
         """The caller has gone: ends the wait, and gives back a grant."""

@@ -4,12 +4,13 @@ import math
 import os
 import ssl
 import sys
+import time
 import warnings
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator
 from dataclasses import replace
 from typing import Any, TypeVar
 
-from . import _arguments, _reads, _switches
+from . import _arguments, _reads, _returned, _switches
 from ._acquire import Terms
 from ._connection import Message
 from ._connections import Settings
@@ -21,10 +22,10 @@ from ._holds import Keep
 from ._leader import LeaderLoop
 from ._link import Link
 from ._lock import Lock, LockGroup
-from ._loop import Job
+from ._loop import Job, Loop
 from ._names import Names
 from ._reads import Leader, LockInfo, Observation
-from ._threads import Callback, Process, closed, refuse_eventlet, wait_async
+from ._threads import Callback, Process, closed, refuse_eventlet, running_loop
 
 T = TypeVar("T")
 TTL_SECONDS_MIN = 0.2
@@ -248,17 +249,21 @@ class Client:
             engine.loop.post(engine.link.connections.token_changed)
 
     def close(self) -> None:
-        """Ends all leases and pending calls, the session and the client's thread."""
-        if engine := self._shut_down():
-            engine.loop.join()
+        """Ends all leases and pending calls, the session and the client's thread.
+
+        A lock stays held until its block or function has ended; those of `acquire` are freed at
+        once. It waits for at most one `timeout`, and not at all if that work cannot end before it
+        returns. The client then finishes closing in the background.
+        """
+        if engine := self._shut_down(blocks=True):
+            engine.join(time.monotonic())
 
     async def close_async(self) -> None:
         """As `close`."""
-        if engine := self._shut_down():
-            await wait_async(engine.loop.stopped)
-            engine.loop.join()
+        if engine := self._shut_down(blocks=False):
+            await engine.join_async()
 
-    def _shut_down(self) -> Engine | None:
+    def _shut_down(self, blocks: bool) -> Engine | None:
         """Returns the engine whose end the caller may wait for."""
         if sys.is_finalizing():
             return None
@@ -267,12 +272,15 @@ class Client:
             engine = self._current
         if engine is None or engine.loop.pid != os.getpid():
             return None
-        engine.loop.shut_down()
-        return engine
+        engine.close()
+        if isinstance(running_loop(), Loop) or _returned.is_caller(engine.loop):
+            return None
+        return None if any(it.waits_for_caller(blocks) for it in engine.scopes()) else engine
 
     def __del__(self) -> None:
-        if self._current and self._current.loop.is_usable():
-            self._current.loop.shut_down()
+        engine = self._current
+        if engine and engine.loop.is_usable() and not engine.loop.closing.done():
+            engine.close()
             warnings.warn("a client was dropped without close()", ResourceWarning, stacklevel=1)
 
     def __enter__(self) -> "Client":

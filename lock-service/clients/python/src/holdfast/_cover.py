@@ -10,6 +10,7 @@ from ._acquire import Terms
 from ._errors import LeaseLostError, deadlock
 from ._holds import RunOutcome
 from ._lease import Holding, end_of_block
+from ._scopes import Scope, Site
 from ._threads import Outcome, Process, log, running_loop, wait, wait_async
 
 
@@ -24,17 +25,17 @@ class Cover:
         """None until the application's own function has begun."""
         self.is_deferred = False
         """Whether a wrapper has returned something that will run the function."""
-        self.first = Part(self)
+        self.first = Part(self, lease._holds[0].scopes[0])
         self._parts = 1
         self._alone: Outcome[None] = Outcome()
 
-    def join(self) -> "Part | None":
+    def join(self, site: Site = "here") -> "Part | None":
         """None if the last part has ended."""
         with Process.guard:
             if not self._parts:
                 return None
             self._parts += 1
-        return Part(self)
+        return Part(self, self.lease._begin_scope(site))
 
     def leave(self) -> bool:
         """Whether this was the last part."""
@@ -85,8 +86,9 @@ class Part:
     _on_loops: ClassVar[dict["Part", asyncio.AbstractEventLoop]] = {}
     _returned: ClassVar[dict["Part", "WeakSet[object]"]] = {}
 
-    def __init__(self, cover: Cover) -> None:
+    def __init__(self, cover: Cover, scope: Scope) -> None:
         self.cover = cover
+        self._scope = scope
         self.is_function = False
         """Whether it is the application's own function, as opposed to a wrapper."""
         self._has_ended = False
@@ -105,21 +107,22 @@ class Part:
     def end(self, failed: bool) -> None:
         """Does not wait for the release."""
         if self._is_last(failed):
-            with self._releasing(report=False):
-                self.cover.lease._give_back(*self.cover.parting(failed))
+            lease, parting = self.cover.lease, self.cover.parting(failed)
+            with self._releasing(report=False), lease._finishing(*parting) as parting:
+                lease._give_back(*parting)
 
     def end_and_wait(self, failed: bool, raised: bool) -> None:
         """Raises LeaseLostError for a lost lease, unless the part itself has `raised`."""
         if self._is_last(failed):
             with self._releasing(report=not raised):
-                self.cover.lease._end(*self.cover.parting(failed))
+                self.cover.lease._finish(*self.cover.parting(failed))
         elif self is self.cover.first and not raised:
             self.cover.lease._refuse_if_lost()
 
     async def end_and_wait_async(self, failed: bool, raised: bool) -> None:
         if self._is_last(failed):
             with self._releasing(report=not raised):
-                await self.cover.lease._end_async(*self.cover.parting(failed))
+                await self.cover.lease._finish_async(*self.cover.parting(failed))
         elif self is self.cover.first and not raised:
             self.cover.lease._refuse_if_lost()
 
@@ -132,9 +135,13 @@ class Part:
         self._returned.pop(self, None)
         if self.is_function and failed:
             self.cover.function_failed = True
-        if self.is_function:  # The client may be closed before the last part has noticed its end.
-            self.cover.lease._keep_at_close(self.cover.parting(failed)[0])
-        return self.cover.leave()
+        if self.is_function and not self.cover.lease._is_stopped():
+            # The client may be closed before the last part has noticed its end.
+            self.cover.lease._set_keep(self.cover.parting(failed)[0])
+        is_last = self.cover.leave()
+        if not is_last:
+            self._scope.end()
+        return is_last
 
     @contextmanager
     def _releasing(self, report: bool) -> Iterator[None]:

@@ -7,11 +7,11 @@ import socket
 import time
 import uuid
 from collections.abc import Coroutine
-from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
 from ._acquire import Acquisition, SkippedError, Terms, WaitUnnamedError
+from ._closing import close_session
 from ._connection import Connection, Message
 from ._connections import Settings
 from ._cycles import Cycles
@@ -24,11 +24,12 @@ from ._errors import (
     UnavailableError,
 )
 from ._holds import Hold
-from ._link import Call, Link, Scope, SessionEndedError, failure
+from ._link import Call, Link, failure
 from ._loop import Loop, first
-from ._session import AT_RISK_AFTER, OpenAcquire, Session
+from ._scopes import Scope
+from ._session import AT_RISK_AFTER, Session
 from ._standby import Retries, Standbys
-from ._threads import log
+from ._threads import Process, log, wait_async
 
 
 class Engine:
@@ -41,7 +42,8 @@ class Engine:
         self._opens_again = False
         self._standbys = Standbys(self.loop)
         self._on_session_lost = settings.on_session_lost and settings.on_session_lost.adopted()
-        self.loop.start(self._end)
+        self._winding_down: asyncio.Task[None] | None = None
+        self.loop.start(self)
 
     async def acquire(self, terms: Terms) -> list[Hold]:
         acquiring = self._acquire(terms)
@@ -155,60 +157,63 @@ class Engine:
         if self._session:
             self._session.event(connection, event)
 
-    def _end(self) -> Coroutine[Any, Any, None]:
-        """Ends the leases at once, because a loop that has failed may not run again."""
-        session = self._session if self._session and self._session.is_alive() else None
-        keeps = session.holds.unconfirmed_releases() if session else []
-        requests = session.open_numbers.values() if session else ()
-        unanswered = [it for it in requests if it and it.may_have_period()]
-        if session:
-            session.end("closed")
-        return self._close(session, keeps, unanswered)
+    def close(self) -> None:
+        """Begins to close, and does not wait. Any thread or signal handler may call it."""
+        self.loop.closing.set(None)
+        self.loop.post(self._close)
 
-    async def _close(
-        self, session: Session | None, keeps: list[Message], unanswered: list[OpenAcquire]
-    ) -> None:
-        """Ends the session at the service if it answers soon. That uses up no unseen attempt."""
+    def scopes(self) -> list[Scope]:
+        """Those of the work that closing waits for. Any thread."""
+        holds = list(self._session.holds.leases.values()) if self._session else []
+        return [it for hold in holds for it in hold.scopes if it.is_open()]
+
+    def end_stranded_work(self) -> None:
+        for scope in self.scopes():
+            scope.end_if_stranded()
+
+    def join(self, began: float) -> None:
+        """Waits for the end of the closing, until one timeout after it `began`."""
+        self.loop.join(began + self._settings.timeout - time.monotonic())
+        if not self.loop.stopped.done():
+            log.warning(
+                "the client is not closed yet, because work is still running or a release is"
+                " unconfirmed; %s",
+                "its locks expire with the TTL" if Process.exiting else "it goes on closing",
+            )
+
+    async def join_async(self) -> None:
+        began = time.monotonic()
+        await wait_async(self.loop.stopped, timeout=self._settings.timeout)
+        self.join(began)
+
+    def _close(self) -> None:
+        calls = list(self.loop.calls)
+        for call in calls:
+            call.cancel()
+        if self._session:
+            self._session.holds.close()
+        self._winding_down = self._winding_down or self.loop.spawn(self._wind_down(calls))
+
+    async def _wind_down(self, calls: list["asyncio.Task[Any]"]) -> None:
         try:
-            await self.loop.cancel_tasks()
-            if session:
-                with suppress(HoldfastError, SessionEndedError):
-                    farewell = _Farewell(session)
-                    await self._confirm(keeps, session, farewell)
-                    deadline = time.monotonic() + self._settings.timeout / 3
-                    await asyncio.gather(
-                        *(it.withdraw_at_close(deadline, farewell) for it in unanswered),
-                        return_exceptions=True,  # The session is closed all the same.
-                    )
-                    call = Call(lambda: {"op": "closeSession", "session": session.id})
-                    await self.link.call(call, deadline, farewell)
+            if calls:
+                await asyncio.wait(calls)  # They begin their withdrawals.
+            if self._session and self._session.is_alive():
+                await close_session(self._session)
         finally:
-            self.link.connections.close()
-            await self.loop.cancel_tasks()
-            await asyncio.sleep(0)  # The transport closes its socket in a callback.
+            self.loop.shut_down()
 
-    async def _confirm(self, keeps: list[Message], session: Session, scope: Scope) -> None:
-        """Repeats releases that keep a lock or end a run. If one fails, the session must expire."""
-        deadline = time.monotonic() + self._settings.timeout
-        for fields in keeps:
-            try:
-                with session.numbered_call("release", **fields) as call:
-                    reply, _ = await self.link.call(call, deadline, scope)
-                if reply.get("error") not in (None, "not-holder"):
-                    raise failure(reply, False)
-            except HoldfastError as error:
-                what = "may not be kept" if "keepMillis" in fields else "may lack its outcome"
-                log.warning("%r %s, so its job may run again: %s", fields["lock"], what, error)
-                raise
+    def end(self) -> Coroutine[Any, Any, None]:
+        """Ends the leases at once, because a loop that has failed may not run again.
 
+        A session that is still open expires, since work may be running under its locks.
+        """
+        if self._session:
+            self._session.end("closed")
+        return self._disconnect()
 
-class _Farewell:
-    """The scope of the requests that close a session: they must not reach another cluster."""
-
-    def __init__(self, session: Session) -> None:
-        self._cluster = session.cluster
-        self.ended: asyncio.Future[None] = session.link.loop.create_future()
-
-    def enter(self, connection: Connection) -> None:
-        if connection.welcome["cluster"] != self._cluster and not self.ended.done():
-            self.ended.set_result(None)
+    async def _disconnect(self) -> None:
+        await self.loop.cancel_tasks()
+        self.link.connections.close()
+        await self.loop.cancel_tasks()
+        await asyncio.sleep(0)  # The transport closes its socket in a callback.

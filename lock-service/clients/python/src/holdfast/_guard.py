@@ -240,7 +240,7 @@ class _Layer:
             if is_function and isinstance(work, Thread) and work.daemon:  # It may never end.
                 self._call.guard.warn_of_unguarded(self._function, work)
                 continue
-            part = self._part.cover.join()
+            part = self._part.cover.join("this-loop" if on_loop else "elsewhere")
             assert part
             part.is_function = is_function
             if on_loop:

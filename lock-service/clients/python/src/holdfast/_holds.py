@@ -21,6 +21,7 @@ from ._errors import HoldfastError, LeaseLostError, LossReason, OutcomeUnknownEr
 from ._leftovers import Leftovers
 from ._link import Call, Link, Moment, SessionEndedError, failure
 from ._loop import first
+from ._scopes import Scope
 from ._threads import Outcome, log
 
 CLOCK_SECONDS_MAX = 1.0
@@ -90,8 +91,12 @@ class Hold:
     attempt: int = 0
     outcome: RunOutcome | None = None
     """What the release reports of the period."""
-    received: Outcome[bool] | None = None
-    """With a period: whether the application got the lease before the client was closed."""
+    received: Outcome[bool] = field(default_factory=Outcome)
+    """Whether the application got the lease before the client was closed. A group shares it."""
+    scopes: tuple[Scope, ...] = ()
+    """The work that the client sees under the lease; none for a bare `acquire`."""
+    is_stopped: bool = False
+    """Whether a closing client has ended the lease, and holds the lock until its work ends."""
     release: "asyncio.Task[HoldfastError | None] | None" = None
     given_up: Outcome[None] = field(default_factory=Outcome)
     """Set when no later acquire can overtake the start of its release on the client's loop."""
@@ -99,16 +104,16 @@ class Hold:
     """Set when the release is confirmed, or the session has ended."""
     at_risk_callbacks: list[Callable[[], object]] = field(default_factory=list)
     ended: Outcome[LossReason | None] = field(default_factory=Outcome)
-    """The reason of the loss, or None after a release."""
-    late_loss: LossReason | None = None
-    """A loss between a leader's resignation and its release."""
+    """The reason that the application is given, or None after a release."""
+    lost: LossReason | None = None
+    """The first loss. After a leader's resignation or a stop, it may differ from `ended`."""
     release_loss: LossReason | None = None
     """A loss that the service has reported during the release."""
     client: object = None
     """Keeps the client from being collected, and so closed, while the lock is held."""
 
     def remaining(self) -> float:
-        if self.released or self.ended.done():
+        if self.released or self.ended.done() or self.session.link.loop.closing.done():
             return 0.0
         return min(self.session.remaining(), self.allowed())
 
@@ -122,13 +127,13 @@ class Hold:
     def loss(self) -> LossReason | None:
         """By the clock, even if no timer has noticed yet."""
         if self.ended.done():
-            return self.ended.value() or self.late_loss
+            return self.lost
         if not self.session.remaining():
             return self.session.loss
         return None if self.allowed() else "hold-expired"
 
     def end(self, reason: LossReason | None) -> None:
-        self.late_loss = self.late_loss or reason
+        self.lost = self.lost or reason
         self.ended.set(reason)
 
     def release_fields(self) -> Message:
@@ -139,8 +144,6 @@ class Hold:
 
     def is_received(self, unless_decided: bool) -> bool:
         """The application and the closing client both ask, and the first decides. Any thread."""
-        if self.received is None:
-            return True
         self.received.set(unless_decided)
         return self.received.value()
 
@@ -196,19 +199,29 @@ class Holds:
             else:
                 self.give_back(grant, "hold-expired")
 
-    def unconfirmed_releases(self) -> list[Message]:
-        """Those that keep a lock or end a run, which the end of the session must not overtake."""
-        for hold in self.leases.values():
+    def close(self) -> None:
+        """Ends every lease. A lock stays held only for as long as work runs under it."""
+        idle = []
+        for grant, hold in list(self.leases.items()):
             if not hold.is_received(unless_decided=False):
-                hold.outcome = "given-back"
-        holds = [*self.leases.values(), *self._releasing.values()]
-        return [
-            hold.release_fields()
-            for hold in holds
-            if "keepMillis" in hold.release_fields()
-            or hold.outcome
-            or (hold.period and hold.grant in self._releasing)
-        ]
+                hold.outcome = "given-back" if hold.period else None
+                self.give_back(grant, hold.loss())
+            elif hold.released:
+                self.give_back(grant, hold.loss())
+            elif any(it.is_open() for it in hold.scopes):
+                hold.is_stopped, hold.lost = True, hold.loss()
+                hold.ended.set(hold.lost or "closed")
+            else:
+                hold.end(hold.loss() or "closed")
+                idle.append(grant)
+        if any(it.is_stopped for it in self.leases.values()):  # Otherwise the session ends now.
+            for grant in idle:
+                self.give_back(grant)
+
+    def unconfirmed_releases(self) -> list[Hold]:
+        """Those that the end of the session must not overtake."""
+        holds = self._releasing.values()
+        return [it for it in holds if it.kept_for or it.period or it.outcome or it.is_stopped]
 
     def end_all(self, reason: LossReason) -> None:
         while self.leases:

@@ -54,10 +54,11 @@ class LeaderLoop:
         while self._goes_on():
             try:
                 holds = await self._campaign._acquiring().run_async(self._stop)
+                lease = self._campaign._granted(holds)
             except HoldfastError as error:
                 await wait_async(self._stop, timeout=self._pause_after(error))
                 continue
-            with self._term(self._campaign._granted(holds)) as term:
+            with self._term(lease) as term:
                 await term.run_async(guard, work)
                 return
 
@@ -93,7 +94,7 @@ class LeaderLoop:
             if isinstance(error, LeaseLostError) and error.lock == lease.lock:
                 if error.reason != "closed":
                     log.warning("%s; campaigning again", error)
-            elif not lease._loop.is_usable():
+            elif lease._loop.closing.done() or not lease._loop.is_usable():
                 if not isinstance(error, ClientClosedError):
                     raise
             elif term.cover.lost and not self._raise_after_loss:

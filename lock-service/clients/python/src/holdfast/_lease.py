@@ -4,7 +4,7 @@ import math
 import os
 import warnings
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from datetime import datetime
 from functools import partial
 from typing import TypeVar
@@ -19,8 +19,9 @@ from ._errors import (
 )
 from ._holds import Hold, RunOutcome
 from ._loop import Job
+from ._scopes import Scope, Site
 from ._shutdown import is_interruption
-from ._threads import Callback, Outcome, Process, log, wait, wait_async
+from ._threads import Callback, Outcome, Process, closed, log, wait, wait_async
 
 Self = TypeVar("Self", bound="Holding")
 
@@ -99,18 +100,22 @@ class Holding:
         await self._end_async(keep_for, "failed")
 
     def __enter__(self: Self) -> Self:
+        self._begin_scope("here")
+        if self._is_stopped():  # The closing client may have missed the scope, and freed the lock.
+            self._give_back(0, "given-back")
+            raise LeaseLostError(self._holds[0].grant.lock, "closed")
         return self
 
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
         with end_of_block(failed=kind is not None):
-            self._end(*self._keep.parting(self._is_failure(kind, *details)))
+            self._finish(*self._keep.parting(self._is_failure(kind, *details)))
 
     async def __aenter__(self: Self) -> Self:
-        return self
+        return self.__enter__()
 
     async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
         with end_of_block(failed=kind is not None):
-            await self._end_async(*self._keep.parting(self._is_failure(kind, *details)))
+            await self._finish_async(*self._keep.parting(self._is_failure(kind, *details)))
 
     def _is_failure(
         self, kind: type[BaseException] | None, error: object = None, *_: object
@@ -124,6 +129,38 @@ class Holding:
         if isinstance(error, SystemExit):
             return error.code not in (None, 0)
         return kind not in (None, GeneratorExit)
+
+    def _begin_scope(self, site: Site) -> Scope:
+        scope = Scope([hold.given_up for hold in self._holds], site)
+        with Process.guard:
+            for hold in self._holds:
+                hold.scopes = (*(it for it in hold.scopes if it.is_open()), scope)
+        return scope
+
+    def _is_stopped(self) -> bool:
+        """Whether the client was closed before the release."""
+        return self._loop.closing.done() and not all(hold.released for hold in self._holds)
+
+    def _finish(self, keep_for: float, outcome: RunOutcome) -> None:
+        """As `_end`, at the end of work that the client has seen."""
+        with self._finishing(keep_for, outcome) as parting:
+            self._end(*parting)
+
+    async def _finish_async(self, keep_for: float, outcome: RunOutcome) -> None:
+        with self._finishing(keep_for, outcome) as parting:
+            await self._end_async(*parting)
+
+    @contextmanager
+    def _finishing(
+        self, keep_for: float, outcome: RunOutcome
+    ) -> Iterator[tuple[float, RunOutcome]]:
+        """Work that returns after a close may have stopped early, so it has failed."""
+        if not self._is_stopped():
+            yield keep_for, outcome
+            return
+        with suppress(OutcomeUnknownError):
+            yield max(self._holds[0].kept_for, self._keep.parting(failed=True)[0]), "failed"
+        raise LeaseLostError(self._holds[0].grant.lock, "closed")
 
     def _end(self, keep_for: float | None, outcome: RunOutcome) -> None:
         with self._releasing(keep_for, outcome) as job:
@@ -152,7 +189,7 @@ class Holding:
     def _resign(self) -> None:
         """Ends the lease for its user. The lock stays taken until `release`."""
         for hold in self._holds:
-            hold.ended.set(hold.loss())
+            hold.end(hold.loss())
 
     def _give_back(self, keep_for: float, outcome: RunOutcome) -> None:
         """As `release`, without waiting for the confirmation."""
@@ -163,13 +200,13 @@ class Holding:
         self._mark_given_up()
         self._refuse_if_lost()
 
-    def _keep_at_close(self, keep_for: float) -> None:
+    def _set_keep(self, keep_for: float) -> None:
         for hold in self._holds:
             if not hold.released:
                 hold.kept_for = keep_for
 
     def _mark_released(self, keep_for: float, outcome: RunOutcome) -> None:
-        self._keep_at_close(keep_for)
+        self._set_keep(keep_for)
         for hold in self._holds:
             if hold.period and not hold.released:
                 hold.outcome = outcome
@@ -201,11 +238,11 @@ class Holding:
                 yield Job(self._loop, partial(self._session.holds.release, holds), lasting=True)
         except ClientClosedError as error:
             for hold in holds:
-                if reason := hold.ended.value() if hold.ended.done() else "closed":
+                if reason := hold.loss() if hold.ended.done() else "closed":
                     raise LeaseLostError(hold.grant.lock, reason) from None
             if succeeds and not holds[0].is_confirmed():
                 raise UnrecordedError(holds[0].grant.lock, error) from None
-            if not repeated:
+            if not repeated and not all(hold.is_confirmed() for hold in holds):
                 raise OutcomeUnknownError(f"{error} during the release") from None
         except OutcomeUnknownError:
             self._refuse_if_lost()
@@ -323,6 +360,8 @@ def end_of_block(failed: bool) -> Iterator[None]:
         yield
     except (LeaseLostError, UnrecordedError) as error:
         if not failed:
+            if isinstance(ending := closed(str(error)), SystemExit):
+                raise ending from None
             raise
         if not Process.exiting:
             log.warning("%s", error)

@@ -59,11 +59,11 @@ class Acquirable(Generic[H]):
 
     def acquire(self) -> H:
         """Waits for a lease that the caller must release. An interrupt withdraws the wait."""
-        return self._acquire(Claim([]))
+        return self._acquire(Claim([]), is_scoped=False)
 
     async def acquire_async(self) -> H:
         """As `acquire`. A cancellation withdraws the wait."""
-        return await self._acquire_async(Claim([]))
+        return await self._acquire_async(Claim([]), is_scoped=False)
 
     def run_if_free(self, work: Callable[[H], object]) -> bool:
         """Tries once, and calls `work` with the lease under the rules of the decorator.
@@ -128,7 +128,7 @@ class Acquirable(Generic[H]):
         kind = kind_of(function)
         if kind in (Kind.GENERATOR, Kind.ASYNC_GENERATOR):
             raise TypeError(f"cannot decorate the generator {function!r}; use `with` inside it")
-        self._names.warn_of_templates(function)
+        self._names.refuse_templates(function)
         guard = Guard(self, function, self._unnamed.release_on_return)
 
         def plain(*arguments: object, **options: object) -> object:
@@ -162,14 +162,14 @@ class Acquirable(Generic[H]):
     async def _cover_async(self, claim: Claim) -> Cover:
         return Cover(await self._acquire_async(claim), self._terms)
 
-    def _acquire(self, claim: Claim) -> H:
+    def _acquire(self, claim: Claim, is_scoped: bool = True) -> H:
         with self._requesting(claim):
             Part.refuse_to_block_loop(self._terms)
             holds = self._acquiring(claim.waiter).run()
         claim.holds = [hold.given_up for hold in holds]
-        return self._granted(holds)
+        return self._granted(holds, is_scoped)
 
-    async def _acquire_async(self, claim: Claim) -> H:
+    async def _acquire_async(self, claim: Claim, is_scoped: bool = True) -> H:
         with self._requesting(claim):
             try:
                 holds = await self._acquiring(claim.waiter).run_async()
@@ -179,7 +179,7 @@ class Acquirable(Generic[H]):
                     raise AwaitedDeadlockError(*error.args) from None
                 raise
         claim.holds = [hold.given_up for hold in holds]
-        return self._granted(holds)
+        return self._granted(holds, is_scoped)
 
     @contextmanager
     def _requesting(self, claim: Claim) -> Iterator[None]:
@@ -197,13 +197,17 @@ class Acquirable(Generic[H]):
             terms = replace(terms, waiter=waiter)
         return Job(engine.loop, functools.partial(engine.acquire, terms), undo=give_back)
 
-    def _granted(self, holds: list[Hold]) -> H:
+    def _granted(self, holds: list[Hold], is_scoped: bool = True) -> H:
+        loop = holds[0].session.link.loop
         for hold in holds:
-            if not hold.is_received(unless_decided=True):
-                raise closed(hold.session.link.loop.end_cause)
             hold.client = self._engine
             hold.keep = self._terms.keep
-        return self._holding(holds)
+        lease = self._holding(holds)
+        if is_scoped:
+            lease._begin_scope("here")
+        if not holds[0].is_received(unless_decided=not loop.closing.done()):
+            raise closed(loop.end_cause)
+        return lease
 
 
 class Lock(Acquirable[Lease]):

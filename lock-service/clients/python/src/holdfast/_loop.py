@@ -15,7 +15,7 @@ import threading
 import time
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, Protocol, TypeVar
 
 from ._errors import OutcomeUnknownError
 from ._search_times import NEVER
@@ -25,6 +25,7 @@ from ._threads import (
     closed,
     log,
     native,
+    native_ident,
     running_loop,
     start_thread,
     wait,
@@ -32,9 +33,24 @@ from ._threads import (
 )
 
 T = TypeVar("T")
-Ending = Callable[[], Coroutine[Any, Any, None]]
 
-_running: set["Loop"] = set()
+
+class Owner(Protocol):
+    """The client of a loop."""
+
+    def close(self) -> None:
+        """Begins to close, in any thread. The owner calls `Loop.shut_down` when it has finished."""
+
+    def end_stranded_work(self) -> None:
+        """Called at exit, by the exiting thread."""
+
+    def join(self, began: float) -> None: ...
+
+    def end(self) -> Coroutine[Any, Any, None]:
+        """However the loop stops, it calls this and then tries to run the result."""
+
+
+_running: dict["Loop", Owner] = {}
 """It includes the loops of parent processes, which are never used and must not be finalized."""
 
 
@@ -77,18 +93,21 @@ class Loop(asyncio.SelectorEventLoop):
         super().__init__(_selector())
         self.pid = os.getpid()
         self.stopped: Outcome[None] = Outcome()
+        self.closing: Outcome[None] = Outcome()
+        """From then on no lease is valid, and only `lasting` jobs start."""
         self.end_cause = "the client was closed"
+        self.calls: set[asyncio.Task[Any]] = set()
+        """The tasks of the jobs that are not `lasting`."""
         self._own_tasks: set[asyncio.Task[Any]] = set()
         self._accepting = True
         self._own_thread: threading.Thread | None = None
 
-    def start(self, ending: Ending) -> None:
-        """However the loop stops, it calls `ending` and then tries to run the result."""
+    def start(self, owner: Owner) -> None:
         _ExitHook.install()
-        self._own_thread = start_thread("holdfast", lambda: self._run(ending))
-        _running.add(self)
+        self._own_thread = start_thread("holdfast", lambda: self._run(owner))
+        _running[self] = owner
 
-    def _run(self, ending: Ending) -> None:
+    def _run(self, owner: Owner) -> None:
         failure = None
         try:
             self.run_forever()
@@ -99,11 +118,11 @@ class Loop(asyncio.SelectorEventLoop):
         try:
             if died:
                 self.end_cause = f"the client's thread has died ({failure!r})"
-            self.run_until_complete(ending())
+            self.run_until_complete(owner.end())
         except BaseException as error:
             failure = failure or error
         finally:
-            _running.discard(self)
+            _running.pop(self, None)
             with suppress(Exception):
                 self.close()
             self.stopped.set(None)
@@ -136,11 +155,10 @@ class Loop(asyncio.SelectorEventLoop):
                 self.post(self.stop)
                 self._accepting = False
 
-    def join(self) -> None:
-        if self.pid == os.getpid() and running_loop() is not self:
-            wait(self.stopped)
-            if self._own_thread and not sys.is_finalizing():
-                self._own_thread.join()
+    def join(self, timeout: float = math.inf) -> None:
+        wait(self.stopped, timeout=timeout)
+        if self.stopped.done() and self._own_thread and not sys.is_finalizing():
+            self._own_thread.join()
 
     async def cancel_tasks(self) -> None:
         while self._own_tasks:
@@ -169,19 +187,20 @@ class _ExitHook:
 
     def __del__(self) -> None:
         if self._called:
-            Process.exiting = native("_thread", "get_ident")()
-            loops = _running.copy()
-            for loop in loops:
-                loop.shut_down()
-            for loop in loops:
-                loop.join()
+            Process.exiting, began = native_ident(), time.monotonic()
+            owners = [it for loop, it in _running.copy().items() if loop.pid == os.getpid()]
+            for owner in owners:
+                owner.end_stranded_work()
+                owner.close()
+            for owner in owners:
+                owner.join(began)
 
 
 class Job(Generic[T]):
     """Work on the loop for a caller in another thread or event loop.
 
-    If the caller is interrupted or cancelled, the work is cancelled too, unless it is `lasting`.
-    A result that came too late for the caller goes to `undo`.
+    If the caller is interrupted or cancelled, or the client is closed, the work is cancelled too,
+    unless it is `lasting`. A result that came too late for the caller goes to `undo`.
     """
 
     def __init__(
@@ -220,10 +239,16 @@ class Job(Generic[T]):
             raise
 
     def _start(self) -> None:
+        if self._loop.closing.done() and not self._lasting:
+            self._finished.set(None)
+            return
         self._task = self._loop.spawn(self._work())
         self._task.add_done_callback(self._report)
+        if not self._lasting:
+            self._loop.calls.add(self._task)
 
     def _report(self, task: "asyncio.Task[T]") -> None:
+        self._loop.calls.discard(task)
         # Asking for the exception keeps asyncio from logging one that nobody waits for.
         if task.cancelled() or isinstance(task.exception(), Exception | None):
             self._finished.set(None)

@@ -3,11 +3,9 @@
 import inspect
 import re
 from collections.abc import Callable, Iterable
-from contextlib import suppress
 
 from . import _arguments
 from ._connection import Message
-from ._threads import log
 
 
 class Names:
@@ -35,18 +33,23 @@ class Names:
                 names.append(name)
         return Names(map(_arguments.name, names), self._is_group)
 
-    def warn_of_templates(self, function: Callable[..., object]) -> None:
-        """A string is never formatted, though it may look as if it were."""
+    def refuse_templates(self, function: Callable[..., object]) -> None:
+        """A string is never formatted, so all calls would share one lock."""
         for name in self._fixed:
-            if fields := re.findall(r"\{(\w+)", name):
-                with suppress(TypeError, ValueError):  # It has no signature.
-                    if inspect.signature(function).parameters.keys() & fields:
-                        log.warning(
-                            "%r is one lock for all calls of %r; for a name from the arguments,"
-                            " pass a function",
-                            name,
-                            function,
-                        )
+            fields = re.findall(r"\{(\w+)(?:[.\[!:][^{}]*)?\}", name)
+            if fields and (used := [it for it in _parameters(function) if it in fields]):
+                raise ValueError(
+                    f"the name {name!r} has the parameter {used[0]!r} of {function!r} in braces,"
+                    " but a string is never formatted; pass a function instead:"
+                    f" lambda {', '.join(_parameters(function))}: f{name!r}"
+                )
+
+
+def _parameters(function: Callable[..., object]) -> list[str]:
+    try:
+        return list(inspect.signature(function).parameters)
+    except (TypeError, ValueError):  # It has no signature.
+        return []
 
 
 def _is_function(name: object) -> bool:

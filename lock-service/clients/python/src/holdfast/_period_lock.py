@@ -72,9 +72,9 @@ class PeriodLock:
     def run(self, work: Callable[[Lease], T]) -> PeriodResult[T]:
         """Calls `work` if the period is granted, under the rules of a `Lock`'s decorator.
 
-        Records a success if it returns, and a failure if it raises. It may call `Lease.give_back`
-        instead. Raises LeaseLostError if the success is not recorded, and OutcomeUnknownError if it
-        may be unrecorded.
+        Records a success if it returns, and a failure if it raises or the client was closed. It may
+        call `Lease.succeed` or `Lease.give_back` instead. Raises LeaseLostError if the success is
+        not recorded, and OutcomeUnknownError if it may be unrecorded.
         """
         return self._run(self._request(), work)
 
@@ -124,7 +124,7 @@ class PeriodLock:
                 " decorator directly above `async def`"
             )
         guard = self._guard(function, awaits_result=is_async)
-        self._lock._names.warn_of_templates(function)
+        self._lock._names.refuse_templates(function)
 
         def plain(*arguments: object, **options: object) -> PeriodResult[object]:
             request = self._request_of_call(arguments, options)

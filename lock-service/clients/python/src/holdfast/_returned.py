@@ -17,6 +17,7 @@ from weakref import WeakSet
 from ._acquire import Terms
 from ._cover import Part
 from ._frames import executor_future
+from ._loop import Loop
 from ._threads import log, running_loop
 from ._wrappers import closure
 
@@ -51,6 +52,11 @@ def requesting(terms: Terms, endpoints: list[str]) -> Iterator[None]:
         yield
     finally:
         _requests.pop(key, None)
+
+
+def is_caller(loop: Loop) -> bool:
+    """Whether the running code is returned work for which the loop's client holds a lock."""
+    return any(it.cover.lease._loop is loop for it in Part.of_workers(_running_workers()))
 
 
 def _make_way(request: _Request) -> None:

@@ -11,13 +11,12 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
-from typing import Protocol
 
 from ._connection import Connection, Message
 from ._connections import Need
 from ._errors import LossReason, RefusedError
 from ._holds import CLOCK_SECONDS_MAX, Grant, Holds, grants_in
-from ._link import Call, Link, Moment, Scope, SessionEndedError
+from ._link import Call, Link, Moment, SessionEndedError
 from ._loop import first
 from ._threads import log
 
@@ -31,14 +30,6 @@ RETRY_AFTER = 1 / 24
 INDEXES_KEPT = 8
 RESPONSES_REMEMBERED = 1024
 """The service forgets a response once the session has so many with higher request ids."""
-
-
-class OpenAcquire(Protocol):
-    """What a closing client needs of an acquire whose request id is still open."""
-
-    def may_have_period(self) -> bool: ...
-
-    async def withdraw_at_close(self, deadline: float, scope: Scope) -> None: ...
 
 
 class Session:
@@ -67,7 +58,8 @@ class Session:
         self._attached: Connection | None = None
         self.lost_omitted = 0
         self._last_number = 0
-        self.open_numbers: dict[int, OpenAcquire | None] = {}
+        self.period_withdrawals: set[asyncio.Task[None]] = set()
+        self._open_numbers: dict[int, None] = {}
         self._unanswered: dict[int, asyncio.Future[None]] = {}
         """Each future is done when its request is inside the window, and so may be sent."""
         self._lowest = 1
@@ -158,8 +150,11 @@ class Session:
                 due = self._retry_time()
             await first(connection.closed, self.ended, until=due)
 
+    def retry_seconds(self) -> float:
+        return min(self.ttl * RETRY_AFTER, 1.0)
+
     def _retry_time(self) -> float:
-        return time.monotonic() + min(self.ttl * RETRY_AFTER, 1.0)
+        return time.monotonic() + self.retry_seconds()
 
     def _accepts(self, reply: Message) -> bool:
         if reply.get("error") == "session-expired":
@@ -245,10 +240,10 @@ class Session:
             Grant(report["lock"], report["token"]), "hold-expired" if expired else "revoked"
         )
 
-    def open_number(self, acquisition: OpenAcquire | None = None) -> int:
+    def open_number(self) -> int:
         """A new request id. The service keeps its answer until `close_number`."""
         self._last_number += 1
-        self.open_numbers[self._last_number] = acquisition
+        self._open_numbers[self._last_number] = None
         self._unanswered[self._last_number] = turn = self.link.loop.create_future()
         if self._last_number < self._lowest + RESPONSES_REMEMBERED:
             turn.set_result(None)
@@ -264,8 +259,7 @@ class Session:
 
     def close_number(self, number: int) -> None:
         self.answered(number)
-        if not self.ended.done():  # Otherwise the closing client may ask for the answer.
-            del self.open_numbers[number]
+        del self._open_numbers[number]
 
     @contextmanager
     def numbered_call(self, op: str, **fields: object) -> Iterator[Call]:
@@ -276,18 +270,15 @@ class Session:
             self.close_number(number)
 
     def request(self, op: str, number: int, **fields: object) -> Message:
-        ids = {"requestId": number, "acknowledged": next(iter(self.open_numbers))}
+        ids = {"requestId": number, "acknowledged": next(iter(self._open_numbers))}
         return {"op": op, "session": self.id, **ids, **fields}
 
-    async def call(
-        self, call: Call, deadline: float, scope: Scope | None = None
-    ) -> tuple[Message, Connection]:
-        """With a `scope` of its own, the call outlasts the local end of the session."""
+    async def call(self, call: Call, deadline: float) -> tuple[Message, Connection]:
         if turn := self._unanswered.get(call.number):
             await self._await_turn(call.number, turn, deadline)
             if not turn.done() and not self.ended.done():
                 raise self.link.timed_out(False)
-        reply, connection = await self.link.call(call, deadline, scope or self)
+        reply, connection = await self.link.call(call, deadline, self)
         if reply.get("error") == "session-expired":
             self.end("session-ended")
             raise SessionEndedError

@@ -52,6 +52,9 @@ def native(module: str, name: str) -> Any:
     return getattr(importlib.import_module(module), name)
 
 
+native_ident: Callable[[], int] = native("_thread", "get_ident")
+
+
 class Process:
     """What all clients of a process share."""
 
@@ -69,7 +72,7 @@ if hasattr(os, "register_at_fork"):
 
 def closed(message: str) -> BaseException:
     """The error for a call that a closed client fails. At exit, daemon threads end silently."""
-    if not sys.is_finalizing() and Process.exiting not in (0, native("_thread", "get_ident")()):
+    if not sys.is_finalizing() and Process.exiting not in (0, native_ident()):
         return SystemExit()
     return ClientClosedError(message)
 
@@ -142,12 +145,17 @@ def wait(*outcomes: Outcome[Any], timeout: float = math.inf) -> None:
                 sleep(timeout=min(left, WAIT_SLICE_SECONDS))
 
 
+def waits_by_yielding() -> bool:
+    """Whether other greenlets of this thread run during a `wait`. The hub itself cannot yield."""
+    gevent = _gevent()
+    return bool(gevent and gevent.getcurrent() is not gevent.get_hub())
+
+
 def _sleeper() -> tuple[Callable[[], object], Callable[..., object]]:
     """A function that any thread may call to end a sleep, and the sleep."""
-    gevent = _gevent()
-    if gevent and gevent.getcurrent() is not gevent.get_hub():  # The hub itself cannot yield.
+    if waits_by_yielding():
         event = importlib.import_module("gevent.event").Event()
-        return partial(gevent.get_hub().loop.run_callback_threadsafe, event.set), event.wait
+        return partial(_gevent().get_hub().loop.run_callback_threadsafe, event.set), event.wait
     queue: SimpleQueue[None] = SimpleQueue()
     return partial(queue.put, None), queue.get
 
