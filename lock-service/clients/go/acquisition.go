@@ -110,7 +110,7 @@ func (a *acquisition) takeLocked(base context.Context, granted *message) []*Leas
 	s, grants := a.session, granted.grants(a.locks[0])
 	spent := a.spentLocked(granted.Index)
 	isDropped := func(g grant) bool { return slices.Contains(a.dropped, g) }
-	isTooLate := a.timed && spent >= a.maxHold || a.period != nil && s.closing.Err() != nil
+	isTooLate := a.timed && spent >= a.maxHold || s.link.closing.Err() != nil
 	if !granted.stands() || isTooLate || slices.ContainsFunc(grants, isDropped) {
 		a.giveBackLocked(grants)
 		return nil
@@ -118,7 +118,7 @@ func (a *acquisition) takeLocked(base context.Context, granted *message) []*Leas
 	slices.SortFunc(grants, func(x, y grant) int { return slices.Index(a.locks, x.Lock) - slices.Index(a.locks, y.Lock) })
 	leases, since := make([]*Lease, len(grants)), time.Now().Add(-spent)
 	for i, g := range grants {
-		leases[i] = newLeaseLocked(base, a.client, &hold{grant: g, session: s, waiter: a.named, maxHold: a.maxHold, since: since,
+		leases[i] = newLeaseLocked(base, a.client, &hold{grant: g, session: s, waiter: a.named, scoped: a.scoped, maxHold: a.maxHold, since: since,
 			period: granted.Period, attempt: granted.Attempt})
 	}
 	return leases

@@ -60,14 +60,13 @@ type Client struct {
 type core struct {
 	config     Config
 	link       *link
-	closing    sync.Once
 	waiters    sync.Map // from the id of a goroutine that is in a block to its *waiter
 	lastWaiter atomic.Int64
 
 	opensAgain atomic.Bool // the last session was at risk when it opened
 
 	mu      sync.Mutex
-	closed  bool
+	closing *task // nil until Close
 	session *session
 	opening *task
 }
@@ -112,7 +111,7 @@ func NewWithFiles(config Config, files Files) (*Client, error) {
 // rely on that lock until it exits.
 func (c *Client) dropped() {
 	c.mu.Lock()
-	closed, s := c.closed, c.session
+	closed, s := c.closing != nil, c.session
 	c.mu.Unlock()
 	if closed {
 		return
@@ -166,25 +165,6 @@ func parseEndpoints(endpoints []string) ([]string, error) {
 	return addresses, nil
 }
 
-// Close ends all leases and pending calls, and then the session at the service. If that is not
-// confirmed within a third of the timeout, it returns the cause; the session then expires.
-// Before that, it waits up to one timeout for releases that keep their lock or report an outcome.
-// A period whose work has not begun is given back.
-func (c *Client) Close() (err error) {
-	c.closing.Do(func() {
-		defer c.link.log.flush()
-		defer c.link.stop()
-		c.mu.Lock()
-		c.closed = true
-		s := c.session
-		c.mu.Unlock()
-		if s != nil {
-			err = s.close()
-		}
-	})
-	return err
-}
-
 func (c *core) liveSession(ctx context.Context, standsBy bool) (*session, error) {
 	s, opening, err := c.sessionOrOpening()
 	if opening == nil {
@@ -216,7 +196,7 @@ func (c *core) liveSession(ctx context.Context, standsBy bool) (*session, error)
 func (c *core) sessionOrOpening() (*session, *task, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.closed {
+	if c.closing != nil {
 		return nil, nil, ErrClosed
 	}
 	if c.session != nil && c.session.remaining() > 0 {
@@ -257,7 +237,7 @@ func (c *core) openSession() error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.closed {
+	if c.closing == nil {
 		// A retry finds the session of the first attempt, so its life counts from that attempt.
 		c.session = startSession(c.link, reply, open.conn, open.firstSent)
 	}

@@ -36,8 +36,12 @@ func (c *Client) Read(ctx context.Context, name string) (LockInfo, error) {
 	}
 	ctx, cancel := withTimeout(ctx, c.config.Timeout)
 	defer cancel()
+	ctx, stop := c.link.untilClose(ctx)
+	defer stop()
 	reply, err := c.link.do(ctx, &call{build: fixed(fields{"op": "getLock", "lock": name})})
 	switch {
+	case err != nil && c.link.closing.Err() != nil:
+		return LockInfo{}, ErrClosed
 	case errors.Is(err, ErrOutcomeUnknown): // A read changes nothing.
 		return LockInfo{}, c.link.interrupted(ctx, false)
 	case err != nil:
@@ -109,6 +113,16 @@ func (c *Client) observe(ctx context.Context, name string, report func(Leader), 
 	if err := checkName(name); err != nil {
 		return err
 	}
+	untilClose, stop := c.link.untilClose(ctx)
+	defer stop()
+	err := c.follow(untilClose, name, report, retries)
+	if ctx.Err() == nil && c.link.closing.Err() != nil {
+		return ErrClosed
+	}
+	return err
+}
+
+func (c *Client) follow(ctx context.Context, name string, report func(Leader), retries func(refusedFor time.Duration) bool) error {
 	defer runtime.KeepAlive(c)
 	defer c.link.need(time.Time{}).end()
 	known := Leader{Token: -1}
@@ -138,7 +152,7 @@ func (c *Client) observe(ctx context.Context, name string, report func(Leader), 
 		if refusals == 0 {
 			c.link.log.warn("the observer's credentials are refused; retrying", "election", name, "error", err)
 		}
-		sleep(jitter(min(retryFirst<<min(refusals, 10), c.link.step)), ctx.Done(), c.link.ctx.Done())
+		sleep(jitter(min(retryFirst<<min(refusals, 10), c.link.step)), ctx.Done(), nil)
 		refusals++
 	}
 	return ctx.Err()

@@ -20,6 +20,7 @@ type hold struct {
 	waiter  *waiter   // or nil
 	period  time.Time // zero without one
 	attempt int
+	scoped  bool // the client runs the work
 	// With a maximum hold time: how long, from when, and the timer that ends it.
 	maxHold time.Duration
 	since   time.Time
@@ -28,6 +29,7 @@ type hold struct {
 	// Guarded by session.mu.
 	cancels []context.CancelCauseFunc // of the contexts that end with the lease
 	lost    error
+	stopped error    // Close has ended the lease for its work, and holds the lock until that returns
 	release *release // set when the lease ends, unless its session has ended or it is unconfirmed
 }
 
@@ -37,6 +39,8 @@ type parting struct {
 	outcome RunOutcome    // of a period; empty without one
 	// The hold has a period, but its lease was lost. The release records a failure all the same.
 	endsLostRun bool
+	// Close has waited for the work, and now waits for its release.
+	endsStoppedWork bool
 }
 
 // A release is repeated until its hold is gone.
@@ -46,7 +50,7 @@ type release struct {
 	loss LossReason // why the hold ended otherwise, if that is known; guarded by session.mu
 }
 
-// remainingLocked is the time for which the lease is certain. It acts on the time that has passed.
+// remainingLocked is the time for which the lock is certainly held. It acts on the time that has passed.
 func (h *hold) remainingLocked() time.Duration {
 	s := h.session
 	left := s.remainingLocked()
@@ -64,7 +68,10 @@ func (h *hold) remainingLocked() time.Duration {
 func (h *hold) remaining() time.Duration {
 	h.session.mu.Lock()
 	defer h.session.mu.Unlock()
-	return h.remainingLocked()
+	if left := h.remainingLocked(); h.stopped == nil {
+		return left
+	}
+	return 0
 }
 
 // endLocked ends the lease. The reason is empty for a release by the application.
@@ -76,8 +83,12 @@ func (h *hold) endLocked(reason LossReason) {
 	if h.timer != nil {
 		h.timer.Stop()
 	}
+	h.cancelLocked(h.lost)
+}
+
+func (h *hold) cancelLocked(cause error) {
 	for _, cancel := range h.cancels {
-		cancel(h.lost)
+		cancel(cause)
 	}
 	h.cancels = nil
 }
@@ -92,6 +103,10 @@ func (s *session) dropLocked(g grant, reason LossReason) *release {
 	h := s.leases[g]
 	r := s.startReleaseLocked(g, parting{endsLostRun: h != nil && !h.period.IsZero()})
 	delete(s.unconfirmed, g)
+	if done := s.working[g]; done != nil {
+		close(done)
+		delete(s.working, g)
+	}
 	if reason != "" {
 		r.loss = reason
 	}

@@ -225,7 +225,7 @@ func TestARefusedWithdrawalIsRepeated(t *testing.T) {
 
 func TestARefusedCloseIsAnError(t *testing.T) {
 	simulate(t, func(t *testing.T) {
-		s := newScript(t)
+		s := newScriptWith(t, longTTL, 9*time.Second)
 		s.lease("a", 1)
 		s.takeOver("closeSession")
 		closed := inBackground(s.client.Close)

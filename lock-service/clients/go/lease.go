@@ -20,6 +20,9 @@ func newLeaseLocked(base context.Context, client *Client, h *hold) *Lease {
 	ctx, cancel := context.WithCancelCause(base)
 	h.cancels = append(h.cancels, cancel)
 	h.session.leases[h.grant] = h
+	if h.scoped {
+		h.session.working[h.grant] = make(chan struct{})
+	}
 	lease := &Lease{hold: h, client: client, ctx: ctx}
 	if h.maxHold > 0 {
 		lease.deadline = h.since.Add(h.maxHold)
@@ -141,6 +144,7 @@ func (l *Lease) beginRelease(p parting) (*release, error) {
 	h.session.mu.Lock()
 	defer h.session.mu.Unlock()
 	if h.remainingLocked() > 0 {
+		p.endsStoppedWork = h.stopped != nil
 		h.session.startReleaseLocked(h.grant, p)
 		h.session.dropLocked(h.grant, "")
 	} else if h.session.unconfirmed[h.grant] {
@@ -162,6 +166,8 @@ func (l *Lease) Publish(ctx context.Context, value string) error {
 	h, s := l.hold, l.hold.session
 	ctx, cancel := withTimeout(ctx, s.link.config.Timeout)
 	defer cancel()
+	ctx, stop := s.link.untilClose(ctx)
+	defer stop()
 	reply, uncertain, err := s.doNumbered(ctx, fields{"op": "publish", "lock": h.Lock, "token": h.Token, "value": value})
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -172,6 +178,8 @@ func (l *Lease) Publish(ctx context.Context, value string) error {
 	switch {
 	case h.lost != nil:
 		return h.lost
+	case s.link.closing.Err() != nil:
+		return &LostError{h.Lock, Closed}
 	case err == errSessionEnded:
 		return &LostError{h.Lock, s.loss}
 	case err != nil || reply.OK:

@@ -1,6 +1,7 @@
 package holdfast
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -58,10 +59,10 @@ func cancelWithAny(leases []*Lease, cancel context.CancelCauseFunc) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, lease := range leases {
-		if h := lease.hold; h.remainingLocked() > 0 {
+		if h := lease.hold; h.remainingLocked() > 0 && h.stopped == nil {
 			h.cancels = append(h.cancels, cancel)
 		} else {
-			cancel(h.lost)
+			cancel(cmp.Or(h.stopped, h.lost))
 		}
 	}
 }
@@ -87,6 +88,19 @@ func (l *Leases) Remaining() time.Duration {
 		least = min(least, lease.Remaining())
 	}
 	return least
+}
+
+// stopped returns a [*LostError] if Close has ended a lease that is not released yet.
+func (l *Leases) stopped() error {
+	s := l.leases[0].hold.session
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, lease := range l.leases {
+		if h := lease.hold; h.stopped != nil && h.release == nil {
+			return h.stopped
+		}
+	}
+	return nil
 }
 
 // AtRisk is as [Lease.AtRisk].

@@ -18,7 +18,10 @@ const (
 type link struct {
 	*connections
 	stop context.CancelFunc
-	step time.Duration // the pause of those who poll or campaign again
+	// Close cancels closing, which ends the application's calls. Releases and keep-alives go on until stop.
+	closing    context.Context
+	beginClose context.CancelFunc
+	step       time.Duration // the pause of those who poll or campaign again
 }
 
 // A task is work that several callers wait for. Its error is set before done is closed.
@@ -78,6 +81,7 @@ func newLink(config *Config, log *logger, files credentials, onEvent func(*conn,
 	l.dialer = newDialer(net.DefaultResolver.LookupHost)
 	l.dialer.tls, l.dialer.files = config.TLS, files
 	l.ctx, l.stop = context.WithCancel(context.Background())
+	l.closing, l.beginClose = context.WithCancel(l.ctx)
 	l.dialer.ctx = l.ctx
 	l.step = max(200*time.Millisecond, min(config.TTL/8, config.Timeout/4, 2*time.Second))
 	return l

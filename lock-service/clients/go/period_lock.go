@@ -40,8 +40,9 @@ func LateAfter(grace time.Duration) Option {
 // Run calls work as [Client.Run] does if the period is granted. Until then it stands by, for as long as
 // [Wait] and ctx allow. A skip is a result and no error.
 //
-// Run records a success if work returns nil, and a failure after an error or a panic. Work may call
-// [Lease.GiveBack] instead. The error of a granted period is that of work, or of [Lease.Succeed].
+// Run records a success if work returns nil before its context ends, and otherwise a failure. Work may
+// call [Lease.Succeed] or [Lease.GiveBack] instead. The error of a granted period is that of work, of
+// its context, or of [Lease.Succeed].
 func (p PeriodLock) Run(ctx context.Context, work func(context.Context, *Lease) error, options ...Option) (PeriodResult, error) {
 	return p.run(ctx, work, newTerms([]string{p.name}, options))
 }
@@ -70,8 +71,12 @@ func (p PeriodLock) run(ctx context.Context, work func(context.Context, *Lease) 
 	if !result.Granted() {
 		return result, err
 	}
-	if ctx.Err() != nil { // The application is stopping.
-		err := fmt.Errorf("holdfast: the work of %q was not started: %w", p.name, ctx.Err())
+	stopping := ctx.Err()
+	if p.client.link.closing.Err() != nil {
+		stopping = cmp.Or(stopping, ErrClosed)
+	}
+	if stopping != nil {
+		err := fmt.Errorf("holdfast: the work of %q was not started: %w", p.name, stopping)
 		return PeriodResult{Lock: p.name}, errors.Join(err, result.Lease.GiveBack(context.Background()))
 	}
 	return result, p.client.runOne(ctx, t, result.Lease, work)
@@ -165,11 +170,24 @@ func (l *Lease) Attempt() int { return l.hold.attempt }
 // Succeed releases the lock and records that its period is done. It waits until the service answers,
 // the session is lost or ctx ends. The error matches [ErrLeaseLost] if the success is not recorded, and
 // [ErrOutcomeUnknown] if it may be unrecorded.
-func (l *Lease) Succeed(ctx context.Context) error { return l.report(ctx, RunSucceeded) }
+//
+// The work of [PeriodLock.Run] calls it if it finishes although its context has ended. There, Succeed
+// ignores the end of ctx.
+func (l *Lease) Succeed(ctx context.Context) error {
+	return l.report(l.outlastingWork(ctx), RunSucceeded)
+}
+
+// outlastingWork lets work pass its own context, which ends with the release at the latest.
+func (l *Lease) outlastingWork(ctx context.Context) context.Context {
+	if l.hold.scoped {
+		return context.WithoutCancel(ctx)
+	}
+	return ctx
+}
 
 // GiveBack is [Lease.Release] for a period of which no work was done. The attempt does not count.
 func (l *Lease) GiveBack(ctx context.Context) error {
-	ctx, cancel := withTimeout(ctx, l.client.config.Timeout)
+	ctx, cancel := withTimeout(l.outlastingWork(ctx), l.client.config.Timeout)
 	defer cancel()
 	return l.report(ctx, RunGivenBack)
 }
@@ -193,22 +211,27 @@ func (l *Lease) report(ctx context.Context, outcome RunOutcome) error {
 	return err
 }
 
+// stoppedJob is the error for a job that has returned after its context ended, and reported no outcome.
+func (l *Lease) stoppedJob(ctx context.Context) error {
+	if l.Period().IsZero() || ctx.Err() == nil || l.Remaining() == 0 {
+		return nil
+	}
+	return fmt.Errorf("holdfast: the work of %q has returned after its context ended, which records a failure; "+
+		"if it finishes regardless, it must call Succeed: %w", l.Lock(), ctx.Err())
+}
+
 // beginSuccess is false without a period, after a loss, and if the work has reported another outcome.
-func (l *Lease) beginSuccess(ctx context.Context) bool {
+func (l *Lease) beginSuccess() bool {
 	if l.Period().IsZero() {
 		return false
 	}
-	mayHaveStopped := ctx.Err() != nil && l.Remaining() > 0
 	r, lost := l.beginRelease(parting{outcome: RunSucceeded})
-	switch log := l.client.link.log; {
-	case lost != nil:
+	if lost != nil {
 		return false
-	case r.outcome == RunFailed:
-		log.warn("the work has released its own lease, which records a failure, so the job may run again; "+
+	}
+	if r.outcome == RunFailed {
+		l.client.link.log.warn("the work has released its own lease, which records a failure, so the job may run again; "+
 			"return without Release, or call Succeed", "lock", l.Lock())
-	case mayHaveStopped:
-		log.warn("the work has returned nil after its context ended, which records a success; "+
-			"work that stops early must return an error", "lock", l.Lock())
 	}
 	return r.outcome == RunSucceeded
 }

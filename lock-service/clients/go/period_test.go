@@ -254,7 +254,7 @@ func TestClosingDoesNotOvertakeTheReleaseAtTheMaximumHoldTime(t *testing.T) {
 		request := s.expectOutcome("")
 		is(t, await(t, done), ErrLeaseLost)
 		closed := inBackground(s.client.Close)
-		defer func() { must(t, <-closed) }() // A second Close would wait on a mutex, which stops virtual time.
+		defer func() { must(t, <-closed) }()
 		request.refuse("forbidden")
 		s.expectOutcome("").answer(nil)
 		s.expect("closeSession").answer(nil)

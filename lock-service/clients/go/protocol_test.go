@@ -42,8 +42,19 @@ func newScriptWith(t *testing.T, ttl, timeout time.Duration) script {
 	if ttl == longTTL {
 		beSlowToSuspect(client)
 	}
-	t.Cleanup(func() { client.Close() })
+	t.Cleanup(func() { abandon(client) })
 	return script{peer, client, log}
+}
+
+// abandon closes a client without waiting for work and releases that its script has left unanswered.
+func abandon(client *Client) {
+	client.mu.Lock()
+	s := client.session
+	client.mu.Unlock()
+	if s != nil {
+		s.end(Closed)
+	}
+	client.Close()
 }
 
 // beSlowToSuspect keeps a busy machine from causing connections that a script does not expect.

@@ -1,17 +1,18 @@
 package holdfast
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
 )
 
 // Run acquires a lock as [Client.Acquire] does, calls work, and releases the lock when work returns
-// or panics. The context of work is cancelled when ctx ends or the lease is lost; the end of ctx
-// alone does not release the lock.
+// or panics. The context of work is cancelled when ctx ends, the lease is lost or the client is
+// closed. Neither the end of ctx nor [Client.Close] releases the lock.
 //
-// Run returns the error of work, joined with a [*LostError] if the lease was lost, even if work
-// returned nil. A release that is not confirmed within a third of the timeout, or all of it with
+// Run returns the error of work, joined with a [*LostError] if the lease was lost or the client
+// closed, even if work returned nil. A release that is not confirmed within a third of the timeout, or all of it with
 // [KeepFor], is only logged: the lease was valid to the end of the work, and the release continues
 // in the background.
 //
@@ -90,13 +91,19 @@ func (c *Client) runUnder(ctx context.Context, t *terms, leases []*Lease, work f
 	held := newLeases(ctx, leases...)
 	succeeded := false // also after a panic or runtime.Goexit
 	defer func() {
-		if succeeded && leases[0].beginSuccess(ctx) {
+		stopped := held.stopped()
+		if succeeded && stopped == nil {
+			stopped = leases[0].stoppedJob(ctx)
+		}
+		succeeded = succeeded && stopped == nil
+		if succeeded && leases[0].beginSuccess() {
 			lost = leases[0].Succeed(context.Background())
 		} else if succeeded || t.keepsAfterFailure {
 			lost = c.releaseAfterWork(held, t.keep)
 		} else {
 			lost = c.releaseAfterWork(held, 0)
 		}
+		lost = cmp.Or(lost, stopped)
 	}()
 	err = work(held.Context())
 	succeeded = err == nil
@@ -143,7 +150,7 @@ func (c *Client) Lead(ctx context.Context, name, value string, lead func(context
 	if !t.isExclusive() {
 		return invalid("a leader's lock must be exclusive; remove Shared or Semaphore")
 	}
-	for ; ctx.Err() == nil; sleep(jitter(c.link.step), ctx.Done(), c.link.ctx.Done()) {
+	for ; ctx.Err() == nil; sleep(jitter(c.link.step), ctx.Done(), c.link.closing.Done()) {
 		lease, err := c.campaign(ctx, t, value)
 		switch {
 		case err == nil:

@@ -59,7 +59,6 @@ func TestRunNeverSucceedsWithoutItsLease(t *testing.T) {
 	for name, lose := range map[string]func(script, term){
 		"expired unnoticed": func(s script, work term) { pause(work.lease, longTTL); work.result <- nil },
 		"held too long":     func(s script, work term) { pause(work.lease, time.Minute); work.result <- nil },
-		"closed":            func(s script, work term) { s.client.Close(); work.result <- nil },
 		"revoked unheard":   func(s script, work term) { work.result <- nil; s.expect("release").refuse("not-holder") },
 	} {
 		simulateCase(t, name, func(t *testing.T) {

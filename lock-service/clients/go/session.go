@@ -28,9 +28,6 @@ type session struct {
 	ended   chan struct{}
 	need    *need
 	window  chan struct{} // one element for each request id from the lowest unanswered one
-	// Close cancels closing, and so withdraws the acquires of periods.
-	closing    context.Context
-	beginClose context.CancelFunc
 
 	mu               sync.Mutex
 	loss             LossReason // set before ended is closed
@@ -41,7 +38,8 @@ type session struct {
 	lostOmitted      int64
 	lossesUnreported bool // the next attach must find losses that no keep-alive lists
 	leases           map[grant]*hold
-	unconfirmed      map[grant]bool // holds of lost leases that the application has yet to release
+	unconfirmed      map[grant]bool          // holds of lost leases that the application has yet to release
+	working          map[grant]chan struct{} // holds of Run and the like; each channel is closed when its release begins
 	pending          map[int64]*acquisition
 	releases         map[grant]*release
 	periodRequests   sync.WaitGroup // each is done when it has a lease, a release or no grant
@@ -60,12 +58,12 @@ func startSession(l *link, opened *message, c *conn, sent time.Time) *session {
 		atRisk:      make(chan struct{}),
 		leases:      map[grant]*hold{},
 		unconfirmed: map[grant]bool{},
+		working:     map[grant]chan struct{}{},
 		pending:     map[int64]*acquisition{},
 		releases:    map[grant]*release{},
 		window:      make(chan struct{}, responsesRemembered),
 	}
 	s.unanswered.has, s.open.has = map[int64]bool{}, map[int64]bool{}
-	s.closing, s.beginClose = context.WithCancel(context.Background())
 	s.need = l.need(s.keepAliveDeadline())
 	go func() {
 		sleep(s.renewAfter()-time.Since(sent), c.closed, s.ended) // The opening counts as a keep-alive.

@@ -81,7 +81,7 @@ func newSimulatedClient(t *testing.T, config Config, route func(address string) 
 	config.Logger = make(testLog, 1000).logger()
 	client, err := New(config)
 	must(t, err)
-	t.Cleanup(func() { client.link.stop(); client.Close() })
+	t.Cleanup(func() { client.link.stop(); abandon(client) })
 	d := client.link.dialer
 	d.lookUp = func(_ context.Context, host string) ([]string, error) { return []string{host}, nil }
 	d.connect = func(_ context.Context, _, address string) (net.Conn, error) {

@@ -54,7 +54,7 @@ func (s *standby) pauseAfter(ctx context.Context, err error) bool {
 	if s.failures++; s.failures == 1 {
 		s.link.log.warn("standing by until the service is available", "lock", s.locks[0], "error", err)
 	}
-	sleep(pause, ctx.Done(), s.link.ctx.Done())
+	sleep(pause, ctx.Done(), s.link.closing.Done())
 	return true
 }
 

@@ -236,22 +236,17 @@ func TestAGrantThatEndsAWaitIsConfirmedToo(t *testing.T) {
 	})
 }
 
-func TestWorkWhoseOutcomeMayBeUnintendedGetsAWarning(t *testing.T) {
+func TestWorkThatReleasesItsOwnLeaseGetsAWarning(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		s := newScript(t)
-		ctx, cancel := context.WithCancel(background)
-		defer cancel()
-		check := func(outcome RunOutcome, warning string, work func(context.Context, *Lease) error) {
-			done := inBackground(func() error {
-				_, err := s.client.OncePer("a", BeginningAt(noon)).Run(ctx, work)
-				return err
-			})
-			s.expect("acquire").answer(grantOfNoon())
-			s.expectOutcome(outcome).answer(nil)
-			must(t, await(t, done))
-			s.log.expect(t, warning)
-		}
-		check(RunFailed, "its own lease", func(_ context.Context, lease *Lease) error { return lease.Release(background) })
-		check(RunSucceeded, "after its context ended", func(context.Context, *Lease) error { cancel(); return nil })
+		done := inBackground(func() error {
+			release := func(_ context.Context, lease *Lease) error { return lease.Release(background) }
+			_, err := s.client.OncePer("a", BeginningAt(noon)).Run(background, release)
+			return err
+		})
+		s.expect("acquire").answer(grantOfNoon())
+		s.expectOutcome(RunFailed).answer(nil)
+		must(t, await(t, done))
+		s.log.expect(t, "its own lease")
 	})
 }

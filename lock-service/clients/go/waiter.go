@@ -38,6 +38,13 @@ func (c *core) enterBlock(t *terms) (leave func()) {
 	return func() { c.waiters.Delete(id) }
 }
 
+// isInBlock reports whether this goroutine is between enterBlock and leave.
+func (c *core) isInBlock() bool {
+	id, known := goroutineID()
+	_, inside := c.waiters.Load(id)
+	return known && inside
+}
+
 // goroutineID reads the heading of a stack trace, "goroutine 7 [running]:". Go offers no other way.
 func goroutineID() (id uint64, known bool) {
 	var trace [64]byte

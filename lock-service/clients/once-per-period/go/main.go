@@ -67,7 +67,7 @@ func start(ctx context.Context, client *holdfast.Client, wait time.Duration, per
 			return errDied
 		}
 		fmt.Println("end", lease.Period().Unix(), lease.Attempt())
-		return nil
+		return lease.Succeed(ctx) // It has finished, even during a shutdown.
 	}, holdfast.StandBy(), holdfast.Wait(wait))
 	switch {
 	case errors.Is(err, errDied):
