@@ -2,9 +2,10 @@
 import { acquire } from "./acquire.js";
 import { check, invalid } from "./check.js";
 import { Credentials } from "./credentials.js";
-import { BusyError, messageOf, SessionEnded } from "./errors.js";
+import { BusyError, messageOf } from "./errors.js";
 import { Held, HeldPeriod } from "./held.js";
 import { Host } from "./host.js";
+import { Latch, waitFor } from "./latch.js";
 import type { JobLease, Lease } from "./lease.js";
 import type { ClientOptions, JobOptions, LockOptions } from "./options.js";
 import { Peers } from "./peers.js";
@@ -38,7 +39,7 @@ export class Client implements AsyncDisposable {
   readonly #credentials: Credentials;
   readonly #peers: Peers;
   readonly #sessions: Sessions;
-  #closing: Promise<void> | undefined;
+  readonly #hasClosed = new Latch();
 
   /** Throws `RefusedError` if an option or a file is invalid. */
   constructor(options: ClientOptions) {
@@ -60,7 +61,7 @@ export class Client implements AsyncDisposable {
   /**
    * Waits for a lock, calls `work`, and releases the lock when that has settled. Rejects with
    * `BusyError` after `waitMillis`, with the error of `work`, or with `LeaseLostError` if the lease
-   * was lost although `work` has returned.
+   * was lost or the client closed, although `work` has returned.
    */
   withLock<T>(name: string, work: Work<T>): Promise<Awaited<T>>;
   withLock<T>(name: string, options: LockOptions, work: Work<T>): Promise<Awaited<T>>;
@@ -70,7 +71,7 @@ export class Client implements AsyncDisposable {
   ): Promise<Awaited<T>> {
     const [options, work] = rest.length === 1 ? [{}, rest[0]] : rest;
     checkWork(work);
-    return (await this.#lease(lockTerms(name, options))).run(work);
+    return (await this.#lease(lockTerms(name, options), true)).run(work);
   }
 
   /** As `withLock`, but skips `work` if the lock is taken. */
@@ -85,34 +86,36 @@ export class Client implements AsyncDisposable {
     const terms = lockTerms(name, options);
     if ("waitMillis" in options)
       throw invalid("tryWithLock does not wait; use withLock for waitMillis");
-    const lease = await this.#try({ ...terms, waitMillis: 0, waitEnd: 0 });
+    const lease = await this.#try({ ...terms, waitMillis: 0, waitEnd: 0 }, true);
     return lease ? { acquired: true, value: await lease.run(work) } : { acquired: false };
   }
 
   /** Waits for a lock. Release the lease yourself, or declare it with `await using`. */
   async acquire(name: string, options: LockOptions = {}): Promise<Lease> {
-    return this.#lease(lockTerms(name, options));
+    return this.#lease(lockTerms(name, options), false);
   }
 
-  async #lease(terms: Terms): Promise<Held> {
-    const lease = await this.#try(terms);
+  async #lease(terms: Terms, isScoped: boolean): Promise<Held> {
+    const lease = await this.#try(terms, isScoped);
     if (!lease) throw new BusyError(terms.lock);
     return lease;
   }
 
-  async #try(terms: Terms): Promise<Held | undefined> {
+  async #try(terms: Terms, isScoped: boolean): Promise<Held | undefined> {
     const answer = await acquire(
       this.#sessions,
       terms,
-      (session, token) => new Held(session, terms.lock, token),
+      (session, token) => new Held(session, terms.lock, token, isScoped),
     );
     return "lease" in answer ? answer.lease : undefined;
   }
 
   /**
    * Calls `work` if this host is granted the job's period, and otherwise returns the reason. It records
-   * a success if `work` returns, and a failure if it throws. After `LeaseLostError` the success is not
-   * recorded, and after `OutcomeUnknownError` it may not be.
+   * a success if `work` returns, and a failure if it throws. Work that returns after `lease.signal` was
+   * aborted has failed too, unless it has called `lease.succeed()`; the call then rejects with that
+   * signal's reason. After `LeaseLostError` the success is not recorded, and after
+   * `OutcomeUnknownError` it may not be.
    */
   async once<T>(
     name: string,
@@ -129,7 +132,12 @@ export class Client implements AsyncDisposable {
     if ("lease" in answer) {
       const { period, attempt } = answer.lease;
       this.#warnOfMismatch(terms, period);
-      return { status: "granted", period, attempt, value: await answer.lease.run(work) };
+      return {
+        status: "granted",
+        period,
+        attempt,
+        value: await answer.lease.runJob(work, terms.signal),
+      };
     }
     const { reason, run, period: text } = answer.skipped;
     const period = text === undefined ? options.period : new Date(text);
@@ -164,20 +172,31 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Ends all pending calls and leases, and frees their locks, so call it after the work has ended.
-   * It never rejects: if no peer confirms it, it warns, and the session expires.
+   * Ends all pending calls and leases. The locks of `acquire` are freed at once, and the others when
+   * their work has settled. It waits for at most one timeout, and not at all inside such work; the
+   * client then finishes closing in the background. It never rejects: if no peer confirms it, it
+   * warns, and the session expires.
    */
-  close(): Promise<void> {
-    return (this.#closing ??= this.#host.during(async () => {
-      this.#sessions.closed.set();
-      try {
-        await this.#sessions.current?.close();
-      } catch (error) {
-        if (!(error instanceof SessionEnded))
-          this.#host.warn(`the session is left to expire: ${messageOf(error)}`);
-      }
-      this.#peers.close();
-    }));
+  async close(): Promise<void> {
+    const isOwnWork = Held.enclosesCaller(this.#sessions.current);
+    if (!this.#sessions.closed.isSet()) void this.#close();
+    const closing = this.#host.during(async () => {
+      await waitFor(this.#sessions.context.timeoutMillis, this.#hasClosed);
+      if (!this.#hasClosed.isSet())
+        this.#host.warn("work or a release is still open, so closing goes on in the background");
+    });
+    if (!isOwnWork) await closing;
+  }
+
+  async #close(): Promise<void> {
+    this.#sessions.closed.set();
+    try {
+      await this.#sessions.current?.close();
+    } catch (error) {
+      this.#host.warn(`the session is left to expire: ${messageOf(error)}`);
+    }
+    this.#peers.close();
+    this.#hasClosed.set();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -14,6 +14,9 @@ export type Outcome = "succeeded" | "failed" | "given-back";
 
 /** The session's side of a lease. */
 export interface Hold extends Grant {
+  /** Whether the client runs its work, and releases when that has settled. */
+  readonly isScoped: boolean;
+  onClose(): void;
   onAtRisk(): void;
   onLost(reason: LossReason): void;
 }
@@ -31,6 +34,8 @@ export class Holds {
   readonly #session: Session;
   readonly #leased = new Map<string, Hold>();
   readonly #releases = new Map<string, Release>();
+  /** The holds that a closing client keeps for their work. Each latch is set when its lease is removed. */
+  readonly #stopped = new Map<string, Latch>();
 
   constructor(session: Session) {
     this.#session = session;
@@ -51,8 +56,28 @@ export class Holds {
 
   #remove(grant: Grant): Hold | undefined {
     const hold = this.#leased.get(keyOf(grant));
-    if (this.#leased.delete(keyOf(grant))) this.#session.host.release();
+    const stopped = this.#stopped.get(keyOf(grant));
+    if (this.#leased.delete(keyOf(grant)) && !stopped) this.#session.host.release();
+    stopped?.set();
     return hold;
+  }
+
+  /**
+   * Ends every lease. A lock stays held only for as long as work runs under it, which the returned
+   * latches report. Work that never settles must not keep a process alive that has closed its client.
+   */
+  close(): Latch[] {
+    const holds = this.leased();
+    for (const hold of holds.filter((it) => it.isScoped)) {
+      this.#stopped.set(keyOf(hold), new Latch());
+      this.#session.host.release();
+    }
+    for (const hold of holds) {
+      hold.onClose();
+      // Without work, the end of the session frees it.
+      if (!hold.isScoped && this.#stopped.size > 0) this.release(hold);
+    }
+    return [...this.#stopped.values()];
   }
 
   warnAll(): void {
@@ -113,7 +138,7 @@ export class Holds {
     if (known) return known;
     const release: Release = new Latch();
     this.#releases.set(key, release);
-    if (outcome) unsettled.add(release);
+    if (outcome || this.#stopped.has(key)) unsettled.add(release);
     host.retain();
     host.background(async () => {
       try {

@@ -6,8 +6,9 @@ export interface Lease extends AsyncDisposable {
   /** The fencing token. Send it with each write, to a resource that rejects a lower one. */
   readonly token: number;
   /**
-   * Is aborted with a `LeaseLostError` when the lease is lost, but not by a release. After blocking
-   * work, a reference that was taken earlier is stale until `isValid()` or a timer has run.
+   * Is aborted with a `LeaseLostError` when the lease is lost or the client is closed, but not by a
+   * release. That of a job also follows the `signal` of its call. After blocking work, a reference
+   * that was taken earlier is stale until `isValid()` or a timer has run.
    */
   readonly signal: AbortSignal;
   /** Whether the lock is certainly held. It reads the clocks, and uses no network. */
@@ -30,6 +31,11 @@ export interface JobLease extends Lease {
   readonly period: Date;
   /** Counts from 1. An earlier attempt may have had effects. */
   readonly attempt: number;
+  /**
+   * Releases the lock and records a success, even after `signal` was aborted. Rejects with
+   * `LeaseLostError` if the success is not recorded, and with `OutcomeUnknownError` if it may not be.
+   */
+  succeed(): Promise<void>;
   /** Releases a period of which no work was done. The attempt does not count. */
   giveBack(): Promise<void>;
 }

@@ -30,7 +30,10 @@ export interface ClientOptions {
 export interface WaitOptions {
   /** How long to wait for the lock. 0 tries once; the default is `Infinity`. */
   waitMillis?: number | undefined;
-  /** Cancels the wait: the call rejects with the signal's reason. It has no effect after the grant. */
+  /**
+   * Cancels the wait: the call rejects with the signal's reason. After the grant it releases nothing,
+   * but tells a job to stop through `lease.signal`, unless the reason is a `TimeoutError`.
+   */
   signal?: AbortSignal | undefined;
   /** A label of the hold that operators see. */
   owner?: string | undefined;

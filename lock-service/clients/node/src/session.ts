@@ -37,10 +37,11 @@ export class Session implements Context {
   readonly ids = new RequestIds();
   readonly holds = new Holds(this);
   readonly pending = new Map<number, Pending>();
-  /** Closing the session records a run as lost, so it waits for these acquires and releases of periods. */
+  /** Closing the session records a run as lost, so it waits for these acquires and releases. */
   readonly unsettled = new Set<Latch>();
   loss: LossReason | undefined;
   isAtRisk = false;
+  isClosing = false;
   /** How many losses the keep-alives could not list. */
   lostOmitted = 0;
   readonly #cluster: string | undefined;
@@ -219,19 +220,39 @@ export class Session implements Context {
     throw new SessionEnded();
   }
 
+  /** Ends the leases at once, and the session after their work. */
   async close(): Promise<void> {
+    this.isClosing = true;
+    for (const work of this.holds.close()) await waitFor(Infinity, work);
+    await this.host.during(() => this.#closeAtService());
+  }
+
+  async #closeAtService(): Promise<void> {
     await within(this.timeoutMillis, [this.ended], async (stop) => {
       for (const latch of this.unsettled) await waitFor(Infinity, latch, stop);
     });
     if (this.remainingMillis() === 0) return;
-    if (this.unsettled.size > 0) this.host.warn("closing before the outcome of a job is recorded");
+    if (this.unsettled.size > 0)
+      this.host.warn("closing before a release is confirmed, so its work may run again");
     this.end("closed");
     const enter = (connection: Connection): void => {
       if (connection.welcome?.cluster !== this.#cluster) throw new SessionEnded();
     };
     const route = { peers: this.peers, timeoutMillis: this.timeoutMillis, enter };
     const call = new Call(route, () => ({ op: "closeSession", session: this.id }));
-    const response = await within(this.timeoutMillis / 3, [], (stop) => call.send(stop));
-    if (!response.ok && response.error !== "session-expired") throw errorOf(response);
+    // Refused credentials may be in the middle of a renewal, so every failure is retried.
+    await within(this.timeoutMillis / 3, [], async (stop) => {
+      for (;;) {
+        try {
+          const response = await call.send(stop);
+          if (response.ok || response.error === "session-expired") return;
+          throw errorOf(response);
+        } catch (error) {
+          if (error instanceof SessionEnded) return;
+          await waitFor(Math.min(this.retryMillis, this.timeoutMillis / 30), stop);
+          if (stop.isSet()) throw error;
+        }
+      }
+    });
   }
 }

@@ -139,6 +139,9 @@ test("settings that would weaken TLS, or cannot work, fail when the client is cr
       message,
     });
   }
+  assert.throws(() => new Client({ endpoints: ["localhost"], caFile: "" }), {
+    code: "invalid-request",
+  });
 });
 
 test("a refused token is reread from its file, and a missing file keeps the last one", async (t) => {

@@ -82,8 +82,12 @@ function open({
   });
 }
 
-/** Starts work that ignores its lease, and ends as its release says. Returns a skip's reason. */
+/**
+ * Starts work that ends as its release says, and returns a skip's reason. Work that only stands in for
+ * a bare lease also ends when its client is closed.
+ */
 function scope(
+  isBare: boolean,
   run: (work: (lease: Lease) => Promise<void>) => Promise<string>,
 ): Promise<Granted | string> {
   return new Promise((resolve, reject) => {
@@ -98,8 +102,13 @@ function scope(
         });
       };
       resolve({ lease, release });
+      lease.signal.addEventListener("abort", () => {
+        if (isBare && (lease.signal.reason as LeaseLostError).reason === "closed")
+          finished.resolve(undefined);
+      });
       const outcome = await finished.promise;
       if (outcome === "failed") throw planned;
+      if (outcome === "succeeded" && lease.signal.aborted) await (lease as JobLease).succeed();
       if (outcome === "given-back") await (lease as JobLease).giveBack();
     });
     running.then(resolve, reject);
@@ -121,11 +130,11 @@ async function take(request: Request, signal: AbortSignal): Promise<Granted | st
       at: atMillis === undefined ? undefined : new Date(atMillis),
       standBy: true,
     };
-    return scope(async (work) => (await client.once(lock, job, work)).status);
+    return scope(!request.scoped, async (work) => (await client.once(lock, job, work)).status);
   }
   const options = { ...wait, mode, limit, permits };
   if (request.scoped)
-    return scope((work) => client.withLock(lock, options, work).then(() => "granted"));
+    return scope(false, (work) => client.withLock(lock, options, work).then(() => "granted"));
   const lease = await client.acquire(lock, options);
   return { lease, release: () => lease.release() };
 }
