@@ -291,6 +291,11 @@ public final class ClientBuilder {
     return this;
   }
 
+  /** Whether TLS has been turned on. For frameworks that let applications change a builder. */
+  public boolean usesTls() {
+    return tls != null;
+  }
+
   private static <T> Supplier<T> withoutFlaw(Reread<T> files) throws IOException {
     Optional<String> flaw = files.firstFlaw();
     if (flaw.isPresent()) {

@@ -49,7 +49,9 @@ class EmbeddedPeerConfiguration {
       peer =
           builder(embedded)
               .clientOptions(
-                  it -> HoldfastAutoConfiguration.configure(it, properties, bundles, customizers))
+                  it ->
+                      HoldfastAutoConfiguration.configureConnected(
+                          it, properties, bundles, customizers))
               .start();
     } catch (IllegalArgumentException | IllegalStateException failed) {
       throw new HoldfastStartException(

@@ -6,7 +6,6 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.spring.HoldfastGuards;
 import io.holdfast.testing.InMemoryHoldfast;
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -36,7 +35,6 @@ import org.springframework.core.env.Environment;
 @Import({HoldfastGuards.class, EmbeddedPeerConfiguration.class})
 public class HoldfastAutoConfiguration {
   static final String IN_MEMORY = "in-memory";
-  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
 
   @Bean
   static StartupWaits holdfastStartupWaits() {
@@ -110,7 +108,7 @@ public class HoldfastAutoConfiguration {
     try {
       ClientBuilder options = HoldfastClient.builder();
       options.endpoints(endpoints.toArray(String[]::new));
-      return configure(options, properties, bundles, customizers).build();
+      return configureConnected(options, properties, bundles, customizers).build();
     } catch (IllegalArgumentException wrong) {
       throw new HoldfastStartException(
           "Holdfast is not configured correctly: " + wrong.getMessage(),
@@ -119,7 +117,7 @@ public class HoldfastAutoConfiguration {
     }
   }
 
-  static ClientBuilder configure(
+  private static ClientBuilder configure(
       ClientBuilder options,
       HoldfastProperties properties,
       ObjectProvider<SslBundles> bundles,
@@ -162,24 +160,28 @@ public class HoldfastAutoConfiguration {
               + " holdfast.tls-key");
     } else if (!ca.isEmpty()) {
       options.tlsFiles(Path.of(ca));
-    } else {
-      warnIfBlank("holdfast.tls-ca (HOLDFAST_TLS_CA)", properties.tlsCa());
-      warnIfBlank(
-          "holdfast.tls-certificate (HOLDFAST_TLS_CERTIFICATE)", properties.tlsCertificate());
-      warnIfBlank("holdfast.tls-key (HOLDFAST_TLS_KEY)", properties.tlsKey());
     }
   }
 
-  /**
-   * Not an error as in other clients, because applications have always started with such a value.
-   */
-  private static void warnIfBlank(String property, @Nullable String value) {
-    if (value != null) {
-      LOG.log(
-          Level.WARNING,
-          property
-              + " is set but blank, and no CA is named, so the client connects WITHOUT TLS"
-              + " unless a HoldfastClientCustomizer turns it on. Name the file, or unset it");
+  /** As {@link #configure}, for a client with sockets. */
+  static ClientBuilder configureConnected(
+      ClientBuilder options,
+      HoldfastProperties properties,
+      ObjectProvider<SslBundles> bundles,
+      ObjectProvider<HoldfastClientCustomizer> customizers) {
+    if (!configure(options, properties, bundles, customizers).usesTls()) {
+      refuseBlank("holdfast.tls-ca (HOLDFAST_TLS_CA)", properties.tlsCa());
+      refuseBlank(
+          "holdfast.tls-certificate (HOLDFAST_TLS_CERTIFICATE)", properties.tlsCertificate());
+      refuseBlank("holdfast.tls-key (HOLDFAST_TLS_KEY)", properties.tlsKey());
+    }
+    return options;
+  }
+
+  private static void refuseBlank(String property, @Nullable String value) {
+    if ("".equals(value)) {
+      throw new IllegalArgumentException(
+          property + " is blank; name a PEM file, or unset it to connect without TLS");
     }
   }
 

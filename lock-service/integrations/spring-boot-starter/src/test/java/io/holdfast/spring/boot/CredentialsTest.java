@@ -13,7 +13,6 @@ import io.holdfast.fixtures.Identity;
 import io.holdfast.fixtures.Waits;
 import io.holdfast.server.embedded.EmbeddedPeer;
 import io.holdfast.spring.HoldfastLock;
-import io.holdfast.spring.LogLines;
 import io.holdfast.spring.WhenBusy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -178,16 +177,32 @@ class CredentialsTest {
   }
 
   @Test
-  void aBlankTlsFileIsReportedByName() {
+  void aBlankTlsFileIsRefusedByNameUnlessNothingIsSentInClear() {
+    HoldfastClientCustomizer tls = options -> options.tlsFiles(trusted.certificateFile());
     for (String name :
         new String[] {"holdfast.tls-ca", "holdfast.tls-certificate", "holdfast.tls-key"}) {
-      try (LogLines log = new LogLines()) {
-        application
-            .withPropertyValues("holdfast.endpoints=" + endpoint, name + "= ")
-            .run(context -> assertThat(context).hasNotFailed());
-        assertThat(log.lines()).anyMatch(it -> it.matches("WARNING " + name + " .*WITHOUT TLS.*"));
-      }
+      ApplicationContextRunner blank =
+          application.withPropertyValues("holdfast.endpoints=" + endpoint, name + "= ");
+      blank.run(
+          context -> assertThat(context).getFailure().hasMessageContainingAll(name, "is blank"));
+      blank
+          .withBean(HoldfastClientCustomizer.class, () -> tls)
+          .run(context -> assertThat(context).hasNotFailed());
+      blank
+          .withPropertyValues("holdfast.endpoints=in-memory")
+          .run(context -> assertThat(context).hasNotFailed());
     }
+  }
+
+  @Test
+  void thePropertiesDoNotPrintTheToken() {
+    application
+        .withPropertyValues("holdfast.endpoints=" + endpoint, "holdfast.bearer-token=" + TOKEN)
+        .run(
+            context ->
+                assertThat(context.getBean(HoldfastProperties.class).toString())
+                    .contains(endpoint)
+                    .doesNotContain(TOKEN));
   }
 
   @Test
