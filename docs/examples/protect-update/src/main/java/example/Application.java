@@ -51,9 +51,9 @@ public class Application {
     mistakes.withoutLock(id, 1);
   }
 
-  @PostMapping("/released-early")
-  void releasedEarly(@PathVariable long id) throws InterruptedException {
-    mistakes.releaseBeforeCommit(id, 1);
+  @PostMapping("/read-early")
+  void readEarly(@PathVariable long id) throws InterruptedException {
+    mistakes.readBeforeLock(id, 1);
   }
 
   private Account find(long id) {

@@ -22,9 +22,8 @@ class Mistakes {
   }
 
   @Transactional
-  public void releaseBeforeCommit(long id, long amount) throws InterruptedException {
-    client
-        .lock("accounts/" + id)
-        .run(Duration.ofSeconds(10), lease -> accounts.findById(id).orElseThrow().add(amount));
+  public void readBeforeLock(long id, long amount) throws InterruptedException {
+    Account account = accounts.findById(id).orElseThrow();
+    client.lock("accounts/" + id).run(Duration.ofSeconds(10), lease -> account.add(amount));
   }
 }

@@ -1,29 +1,61 @@
 package io.holdfast.client;
 
+import io.holdfast.api.Limits;
+import io.holdfast.client.internal.Acquisition.Wish;
 import io.holdfast.client.internal.ClientLog;
+import io.holdfast.client.internal.SessionCore;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.function.Consumer;
 
 /** See {@link HoldfastClient#addAcquireListener}. Safe for use by many threads. */
 final class AcquireListeners {
-  private final Set<Consumer<Lease>> listeners = new CopyOnWriteArraySet<>();
+  private final Set<AcquireListener> listeners = new CopyOnWriteArraySet<>();
 
-  void add(Consumer<Lease> listener) {
+  void add(AcquireListener listener) {
     listeners.add(listener);
   }
 
-  void remove(Consumer<Lease> listener) {
+  void remove(AcquireListener listener) {
     listeners.remove(listener);
+  }
+
+  /** Shares the leases that the listeners keep for the calling thread, as far as they fit. */
+  List<Lease> reuse(DistributedLock.Context context, Wish wish) {
+    if (listeners.isEmpty() || wish.period() != null || wish.terms().mode().limit() != 0) {
+      return List.of();
+    }
+    Duration wait =
+        wish.waitMillis() == Limits.WAIT_FOR_EVER
+            ? ChronoUnit.FOREVER.getDuration()
+            : Duration.ofMillis(wish.waitMillis());
+    SessionCore session = context.session();
+    List<Lease> shares = new ArrayList<>();
+    for (String lock : wish.locks()) {
+      try {
+        listeners.stream()
+            .flatMap(listener -> listener.reusable(lock, wait).stream())
+            .filter(kept -> kept.calls().equals(context.calls()))
+            // A caller may rely on the end of its own session for the release.
+            .filter(kept -> session == null || session.id() == kept.session())
+            .findFirst()
+            .ifPresent(kept -> shares.add(kept.share()));
+      } catch (RuntimeException notShared) {
+        ClientLog.log(Level.DEBUG, "lock '" + lock + "' is acquired again", notShared);
+      }
+    }
+    return shares;
   }
 
   /** On the thread that has waited for the leases. */
   void acquired(List<Lease> leases) {
-    for (Consumer<Lease> listener : listeners) {
+    for (AcquireListener listener : listeners) {
       try {
-        leases.forEach(listener);
+        leases.forEach(listener::acquired);
       } catch (Throwable thrown) { // The caller must get its leases, or nobody releases them.
         ClientLog.log(Level.WARNING, "an acquire listener threw an exception", thrown);
       }

@@ -9,6 +9,7 @@ import io.holdfast.client.internal.Completion;
 import io.holdfast.client.internal.Holding;
 import io.holdfast.client.internal.LocalLease;
 import io.holdfast.client.internal.LockCache;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Competition<L> {
   private final DistributedLock.Context context;
-  private final Wish wish;
+
+  /** What the service is asked for. A blocking acquire first removes the locks that it reuses. */
+  private Wish wish;
+
   private final Function<List<Lease>, L> join;
   private final Consumer<L> giveBack;
   private final boolean standsBy;
@@ -55,23 +59,14 @@ final class Competition<L> {
 
   /** The result for the application; empty if the lock was not granted in time. */
   private Optional<L> joined(List<? extends Holding> cores) {
-    return joined(cores, false);
+    return cores.isEmpty() ? Optional.empty() : Optional.of(join.apply(leases(cores)));
   }
 
-  /**
-   * @param onCaller whether this is the thread of a blocking acquire
-   */
-  private Optional<L> joined(List<? extends Holding> cores, boolean onCaller) {
-    if (cores.isEmpty()) {
-      return Optional.empty();
-    }
+  private List<Lease> leases(List<? extends Holding> cores) {
     // Spares the usual case a stream.
-    List<Lease> leases =
-        cores.size() == 1 ? List.of(lease(cores.get(0))) : cores.stream().map(this::lease).toList();
-    if (onCaller) {
-      context.listeners().acquired(leases);
-    }
-    return Optional.of(join.apply(leases));
+    return cores.size() == 1
+        ? List.of(lease(cores.get(0)))
+        : cores.stream().map(this::lease).toList();
   }
 
   /** Why the period was not granted, once the result is empty; null if the service has not said. */
@@ -88,31 +83,62 @@ final class Competition<L> {
 
   /** Waits even if interrupted, and keeps its place in the queue. */
   Optional<L> awaitUninterruptibly() {
-    Begun begun = new Begun(ThreadNames.current());
-    if (begun.hit != null) {
-      return Optional.of(begun.hit);
-    }
-    Attempt attempt = new Attempt(begun);
-    attempt.begin();
-    return joined(Calls.join(attempt.found), true);
+    return await(attempt -> Calls.join(attempt.found));
   }
 
   Optional<L> await() throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException("interrupted before " + wish.locks() + " was requested");
     }
+    return await(
+        attempt -> {
+          try {
+            return context.calls().get(attempt.found);
+          } catch (InterruptedException interrupted) {
+            context.calls().inside(attempt::abandon);
+            throw interrupted;
+          }
+        });
+  }
+
+  private <E extends Exception> Optional<L> await(
+      LockedFunction<Attempt, List<? extends Holding>, E> outcome) throws E {
+    int wanted = wish.locks().size();
+    List<Lease> leases = new ArrayList<>(context.listeners().reuse(context, wish));
+    try {
+      if (leases.size() < wanted) {
+        leaveOut(leases);
+        leases.addAll(leases(ask(outcome)));
+      }
+    } finally {
+      if (leases.size() < wanted) {
+        leases.forEach(Lease::releaseUnheard);
+      }
+    }
+    if (leases.size() < wanted) {
+      return Optional.empty();
+    }
+    context.listeners().acquired(leases);
+    return Optional.of(join.apply(leases));
+  }
+
+  private void leaveOut(List<Lease> reused) {
+    if (!reused.isEmpty()) {
+      List<String> missing = new ArrayList<>(wish.locks());
+      reused.forEach(lease -> missing.remove(lease.lock()));
+      wish = new Wish(missing, wish.all(), wish.terms(), wish.waitMillis());
+    }
+  }
+
+  private <E extends Exception> List<? extends Holding> ask(
+      LockedFunction<Attempt, List<? extends Holding>, E> outcome) throws E {
     Begun begun = new Begun(ThreadNames.current());
     if (begun.hit != null) {
-      return Optional.of(begun.hit);
+      return List.of(begun.hit);
     }
     Attempt attempt = new Attempt(begun);
     attempt.begin();
-    try {
-      return joined(context.calls().get(attempt.found), true);
-    } catch (InterruptedException interrupted) {
-      context.calls().inside(attempt::abandon);
-      throw interrupted;
-    }
+    return outcome.call(attempt);
   }
 
   /** Inside the core. A task of its own would come after the waiter's next acquire. */
@@ -129,8 +155,8 @@ final class Competition<L> {
     private final Observed observed = Observed.begin(context.observer(), wish);
     private final LockCache.@Nullable Arrival arrival;
 
-    /** The result, if the lock was taken from the cache. */
-    private final @Nullable L hit;
+    /** Null unless the lock was taken from the cache. */
+    private final @Nullable LocalLease hit;
 
     /**
      * @param waiter the thread that waits, or null
@@ -144,11 +170,10 @@ final class Competition<L> {
                   .cache()
                   .arrive(context.session(), wish.locks().get(0), wish.terms(), waiter)
               : null;
-      LocalLease local = arrival == null ? null : arrival.lease();
-      if (local != null) {
-        observed.granted(List.of(local));
+      this.hit = arrival == null ? null : arrival.lease();
+      if (hit != null) {
+        observed.granted(List.of(hit));
       }
-      this.hit = local == null ? null : joined(List.of(local), waiter != null).orElseThrow();
     }
 
     /**
@@ -234,9 +259,10 @@ final class Competition<L> {
   private <R> void start(
       Function<Optional<L>, ? extends R> result, AcquireFuture<R> future, Executor onHit) {
     Begun begun = new Begun(null);
-    L hit = begun.hit;
+    LocalLease hit = begun.hit;
     if (hit != null) {
-      onHit.execute(() -> hand(Optional.of(hit), result, future));
+      Optional<L> found = joined(List.of(hit));
+      onHit.execute(() -> hand(found, result, future));
       return;
     }
     new Pending<>(begun, result, future).begin();

@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -178,17 +177,13 @@ public final class HoldfastClient implements AutoCloseable {
         (SessionCore it) -> session(it));
   }
 
-  /**
-   * Adds a listener that gets each lease of a blocking acquire, on the acquiring thread and before
-   * the call returns or its work begins. For frameworks that relate locks to the state of a thread,
-   * such as its transaction. What it throws is logged and changes nothing.
-   */
-  public void addAcquireListener(Consumer<Lease> listener) {
+  /** Adds a listener that takes part in each blocking acquire. For frameworks. */
+  public void addAcquireListener(AcquireListener listener) {
     context.listeners().add(Objects.requireNonNull(listener, "listener"));
   }
 
   /** Undoes {@link #addAcquireListener}. */
-  public void removeAcquireListener(Consumer<Lease> listener) {
+  public void removeAcquireListener(AcquireListener listener) {
     context.listeners().remove(listener);
   }
 

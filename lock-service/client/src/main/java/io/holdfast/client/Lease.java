@@ -144,13 +144,11 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Whether all leases that {@linkplain #share share} the hold were released before any loss, and
-   * none kept the lock taken. Never waits.
+   * How long the lock will stay taken after the hold's last release: the longest {@code keepFor} of
+   * the leases that {@linkplain #share share} it and are released. Never waits.
    */
-  public boolean hasFreedLock() {
-    return !core.isHeld()
-        && core.loss() == null
-        && !(core instanceof LeaseCore hold && hold.isKept());
+  public Duration keptFor() {
+    return Duration.ofMillis(core instanceof LeaseCore hold ? hold.keepMillis() : 0);
   }
 
   /** For how long the lock is certainly held without a further keep-alive. Never waits. */

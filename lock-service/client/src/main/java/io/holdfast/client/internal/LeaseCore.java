@@ -62,7 +62,7 @@ public final class LeaseCore implements Holding {
 
   private @Nullable Cancellable holdTimer;
   private int users = 1;
-  private long keepMillis;
+  private volatile long keepMillis;
   private volatile @Nullable Attempt attempt;
 
   /** With a period: whether its work has yet to be started, or given back. Guarded by this. */
@@ -237,9 +237,9 @@ public final class LeaseCore implements Holding {
     exitCode = code;
   }
 
-  /** Whether its release keeps the lock taken. Any thread that has seen it released. */
-  public boolean isKept() {
-    return keepMillis > 0;
+  /** How long its release keeps the lock taken. Any thread. */
+  public long keepMillis() {
+    return keepMillis;
   }
 
   /** Whether a release would leave other users. */

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,6 +58,7 @@ abstract class PeriodFixture {
   final HoldfastClient observer = holdfast.newClient();
   final Runs runs = new Runs();
   final List<String> log = new CopyOnWriteArrayList<>();
+  final Map<String, Object> properties = new HashMap<>();
   volatile Supplier<HoldfastClient> clients = holdfast::newClient;
 
   private final List<AnnotationConfigApplicationContext> contexts = new CopyOnWriteArrayList<>();
@@ -89,10 +91,10 @@ abstract class PeriodFixture {
     ManualScheduler scheduler = new ManualScheduler(now, zone);
     contexts.add(context);
     context.setClassLoader(beans[0].getClassLoader());
-    context
-        .getEnvironment()
-        .getPropertySources()
-        .addFirst(new MapPropertySource("test", Map.of("cron", cron, "zone", zone.equals(ZoneOffset.UTC) ? "UTC" : zone.getId())));
+    Map<String, Object> own = new HashMap<>(properties);
+    own.put("cron", cron);
+    own.put("zone", zone.equals(ZoneOffset.UTC) ? "UTC" : zone.getId());
+    context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", own));
     context.register(HoldfastGuards.class, Scheduling.class);
     context.register(beans);
     context.registerBean(HoldfastClient.class, clients);

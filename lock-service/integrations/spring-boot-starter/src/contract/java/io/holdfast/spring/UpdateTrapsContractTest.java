@@ -1,24 +1,35 @@
 package io.holdfast.spring;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.springframework.transaction.support.AbstractPlatformTransactionManager.SYNCHRONIZATION_ALWAYS;
+import static org.springframework.transaction.support.AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER;
 
+import io.holdfast.client.AcquireTimeoutException;
+import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.JobPeriod;
 import io.holdfast.client.Lease;
+import io.holdfast.client.LeaseLostException;
 import io.holdfast.testing.InMemoryHoldfast;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
@@ -36,19 +47,20 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The warnings of lost updates, with Hibernate. */
+/** Reads before a lock and releases before a commit, with Hibernate. */
 @Tag("slow")
+@Timeout(30)
 class UpdateTrapsContractTest {
   private static final String STALE = "persistence context had entities";
-  private static final String EARLY = "released before its enclosing transaction";
   private static final EntityManagerFactory FACTORY = factory();
   private static final EntityManager ENTITIES = SharedEntityManagerCreator.createSharedEntityManager(FACTORY);
 
-  private final HoldfastClient client = new InMemoryHoldfast().newClient();
+  private final InMemoryHoldfast holdfast = new InMemoryHoldfast();
+  private final HoldfastClient client = holdfast.newClient();
+  private final HoldfastClient rival = holdfast.newClient();
   private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
   private final LogLines log = new LogLines();
   private final TransactionTemplate transaction;
@@ -152,11 +164,143 @@ class UpdateTrapsContractTest {
     };
   }
 
+  private boolean isTaken(String lock) {
+    CompletableFuture<Optional<Lease>> attempt = rival.lock(lock).tryAcquireAsync(Duration.ZERO);
+    if (!attempt.isDone()) {
+      holdfast.advance(Duration.ofSeconds(30)); // It waits for the recall of a cached lock.
+    }
+    attempt.join().ifPresent(Lease::release);
+    return attempt.join().isEmpty();
+  }
+
+  private Runnable taken(String lock, boolean expected) {
+    return () -> assertThat(isTaken(lock)).as("%s is taken", lock).isEqualTo(expected);
+  }
+
+  private Runnable use(DistributedLock lock) {
+    return under(() -> lock.acquire(Duration.ZERO), () -> {});
+  }
+
+  /** Takes the lock {@code a}, and releases it. */
+  private Runnable use(String kind) {
+    DistributedLock lock = client.lock("a");
+    return switch (kind) {
+      case "annotation" -> this::deposit;
+      case "cached" -> use(lock.cached());
+      case "multi" -> under(() -> client.locks("a", "b").acquire(Duration.ZERO), () -> {});
+      case "run" -> () -> assertThatCode(() -> lock.run(Duration.ZERO, lease -> {})).doesNotThrowAnyException();
+      case "asLock" -> () -> {
+        assertThat(lock.asLock().tryLock()).isTrue();
+        lock.asLock().unlock();
+      };
+      default -> use(lock);
+    };
+  }
+
+  private void with(Class<? extends PlatformTransactionManager> manager, Propagation propagation, Runnable... steps) {
+    TransactionTemplate inner = new TransactionTemplate(context.getBean(manager));
+    inner.setPropagationBehavior(propagation.value());
+    inner.executeWithoutResult(status -> List.of(steps).forEach(Runnable::run));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "annotation", "cached", "multi", "run", "asLock"})
+  void aLockIsHeldUntilTheCommitAndCanBeTakenAgainInAnyWay(String kind) {
+    for (String again : List.of(kind, "plain", "annotation", "multi")) {
+      inTransaction(use(kind), taken("a", true), use(again), use(kind), use(client.lock("a").shared()), taken("a", true));
+      assertThat(isTaken("a") || isTaken("b")).isFalse();
+    }
+    assertThat(log.lines()).allMatch(line -> line.contains(STALE));
+  }
+
   @Test
-  void transactionsOfSeveralManagersWarnOnce() {
-    inTransaction(() -> inAudit(this::deposit));
-    inAudit(this::deposit);
-    assertThat(log.lines()).singleElement().asString().contains("several transaction managers", "deposit");
+  void aRollbackFreesTheLockToo() {
+    assertThatThrownBy(() -> inTransaction(use("plain"), () -> {
+      throw new IllegalStateException("rolls back");
+    })).hasMessage("rolls back");
+    assertThat(isTaken("a")).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "annotation"})
+  void aLockWaitsForTheActiveTransactionsOfAllManagers(String kind) {
+    inTransaction(() -> inAudit(use(kind)), taken("a", true), use(kind));
+    assertThat(isTaken("a")).isFalse();
+    for (int synchronization : List.of(SYNCHRONIZATION_ALWAYS, SYNCHRONIZATION_NEVER)) {
+      context.getBean(DataSourceTransactionManager.class).setTransactionSynchronization(synchronization);
+      with(DataSourceTransactionManager.class, Propagation.REQUIRED, () -> inTransaction(use(kind)), taken("a", true));
+      assertThat(isTaken("a")).isFalse();
+    }
+  }
+
+  @Test
+  void aLostLockOfAGuardedMethodRollsBackTheOuterManagerToo() {
+    assertThatThrownBy(() -> with(DataSourceTransactionManager.class, Propagation.REQUIRED, this::deposit, () -> {
+      assertThatCode(() -> rival.forceRelease("a")).doesNotThrowAnyException();
+    })).isInstanceOf(LeaseLostException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "annotation"})
+  void aSuspendedTransactionDoesNotCount(String kind) {
+    for (Propagation suspending : List.of(Propagation.REQUIRES_NEW, Propagation.NOT_SUPPORTED)) {
+      inTransaction(() -> with(JpaTransactionManager.class, suspending, use(kind)), taken("a", false));
+      inTransaction(() -> with(JpaTransactionManager.class, suspending, () -> inAudit(use(kind))), taken("a", false));
+      inTransaction(use(kind), () -> with(JpaTransactionManager.class, suspending, use(kind)), use(kind), taken("a", true));
+      assertThat(isTaken("a")).isFalse();
+    }
+  }
+
+  @Test
+  void otherHoldsAreReleasedAtOnce() {
+    inTransaction(
+        use(client.lock("a").shared()),
+        use(client.lock("b").semaphore(1)),
+        use(client.lock("b").semaphore(1)),
+        under(() -> client.lock("c").acquireAsync().join(), () -> {}),
+        () -> assertThatCode(() -> client.lock("d").oncePer(JobPeriod.beginningAt(Instant.parse("2020-01-01T00:00:00Z"))).acquire(Duration.ZERO).lease().succeed()).doesNotThrowAnyException(),
+        () -> assertThat(List.of("a", "c", "d")).noneMatch(this::isTaken));
+    transaction.setReadOnly(true);
+    inTransaction(use("plain"), taken("a", false));
+  }
+
+  @Test
+  void aHoldIsNotReusedWhileItIsInUseOrKept() {
+    Runnable refused = () -> assertThatThrownBy(use("plain")::run).hasCauseInstanceOf(AcquireTimeoutException.class);
+    inTransaction(use("plain"), under(client.lock("a")::acquire, refused));
+    inTransaction(under(() -> {
+      Lease lease = client.lock("a").acquire();
+      return () -> lease.release(Duration.ofHours(1));
+    }, () -> {}), refused);
+    assertThat(isTaken("a")).isTrue();
+  }
+
+  @Test
+  void aSetThatIsNotGrantedLeavesNoShareOfAReusedHold() throws Exception {
+    Lease obstacle = rival.lock("b").acquire();
+    inTransaction(use("plain"), () -> assertThatThrownBy(use("multi")::run).hasCauseInstanceOf(AcquireTimeoutException.class), use("plain"));
+    obstacle.release();
+    assertThat(isTaken("a")).isFalse();
+  }
+
+  @Test
+  void aLeaseThatOutlastsItsTransactionStaysHeld() {
+    List<Lease> leases = new ArrayList<>();
+    inTransaction(() -> assertThatCode(() -> leases.add(client.lock("a").acquire())).doesNotThrowAnyException());
+    assertThat(isTaken("a")).isTrue();
+    leases.get(0).release();
+    assertThat(isTaken("a")).isFalse();
+  }
+
+  @Test
+  void aMaximumHoldThatEndsAfterTheWorkDoesNotRollBack() {
+    inTransaction(
+        under(client.lock("a").maxHold(Duration.ofSeconds(1))::acquire, () -> account().balance++),
+        () -> holdfast.advance(Duration.ofSeconds(2)),
+        use("plain"),
+        taken("a", true));
+    assertThat(account().balance).isEqualTo(1);
+    assertThat(log.lines()).anyMatch(line -> line.contains("ended without its lock"));
   }
 
   @Test
@@ -167,26 +311,6 @@ class UpdateTrapsContractTest {
     });
     Object proxy = scoped.getProxy();
     assertThat(context.getBean(UpdateTraps.class).postProcessAfterInitialization(proxy, "ofTenant") == proxy).isTrue();
-  }
-
-  @Test
-  void aDirectAcquireInTransactionsOfSeveralManagersWarns() {
-    Lease[] lease = new Lease[1];
-    inTransaction(() -> inAudit(under(() -> {
-      lease[0] = client.lock("b").acquire();
-      return () -> {};
-    }, () -> {})), () -> lease[0].close());
-    assertThat(log.lines()).singleElement().asString().contains("several transaction managers", "lock 'b'");
-  }
-
-  @Test
-  void endedTransactionsAndThoseOfOneManagerDoNotWarn() {
-    inAudit(() -> {});
-    assertThatThrownBy(() -> inAudit(() -> {
-      throw new IllegalStateException("rolls back");
-    })).hasMessage("rolls back");
-    inTransaction(() -> inAudit(() -> {}), bank::inNewContext);
-    assertThat(log.lines()).isEmpty();
   }
 
   @Test
@@ -209,22 +333,6 @@ class UpdateTrapsContractTest {
     assertThat(log.lines()).singleElement().asString().contains("lock 'a'", STALE);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"plain", "cached", "multi", "session"})
-  void aReleaseBeforeTheCommitWarnsOnceAndStillCommits(String kind) {
-    Callable<AutoCloseable> acquire = () -> switch (kind) {
-      case "cached" -> client.lock("a").cached().acquire();
-      case "multi" -> client.acquireAll("a", "b");
-      case "session" -> client.newSession().lock("a").acquire();
-      default -> client.lock("a").acquire();
-    };
-    under(acquire, () -> {}).run();
-    inTransaction(under(acquire, () -> account().balance++));
-    inTransaction(under(acquire, () -> account().balance++));
-    assertThat(log.lines()).singleElement().asString().contains("lock 'a'", EARLY);
-    assertThat(account().balance).isEqualTo(2);
-  }
-
   @Test
   void ordersThatLoseNothingAreSilent() {
     inView(this::deposit);
@@ -233,28 +341,10 @@ class UpdateTrapsContractTest {
     inTransaction(() -> account(), bank::inNewContext);
     under(client.lock("a")::acquire, () -> inTransaction(() -> account().balance++)).run();
     inTransaction(() -> account(), under(client.lock("rate").semaphore(10)::acquire, () -> {}));
-    inTransaction(under(this::acquireUntilTheCommit, () -> account().balance++));
-    inTransaction(under(this::acquireAndKeep, () -> {}));
+    inTransaction(under(client.lock("a")::acquire, () -> account().balance++));
     transaction.setReadOnly(true);
     inTransaction(under(client.lock("a")::acquire, () -> account()));
     assertThat(log.lines()).isEmpty();
     assertThat(account().balance).isEqualTo(8);
-  }
-
-  private AutoCloseable acquireAndKeep() throws InterruptedException {
-    Lease lease = client.lock("kept").acquire();
-    return () -> lease.release(Duration.ofHours(1));
-  }
-
-  private Lease acquireUntilTheCommit() throws InterruptedException {
-    Lease lease = client.lock("a").acquire();
-    Lease share = lease.share();
-    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-      @Override
-      public void afterCommit() {
-        share.release();
-      }
-    });
-    return lease;
   }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /** An application's work in one term: the listeners of both events, and its guarded calls. */
@@ -35,6 +36,7 @@ final class AnnouncedTerm implements TermWork {
   /** The holds of running calls, each with its release. */
   private final Map<Hold, CompletableFuture<Boolean>> holds = new ConcurrentHashMap<>();
 
+  private volatile @Nullable LossReason loss;
   private volatile boolean over;
   private volatile boolean cancelled;
 
@@ -44,7 +46,12 @@ final class AnnouncedTerm implements TermWork {
     this.leadership = leadership;
     this.stopped = stopped;
     // One listener serves all calls, because a lease keeps its listeners until it ends.
-    leadership.onLost(why -> holds.keySet().forEach(Hold::lose));
+    leadership.onLost(this::lose);
+  }
+
+  private void lose(LossReason reason) {
+    loss = reason;
+    holds.keySet().forEach(hold -> hold.lose(reason));
   }
 
   Leadership leadership() {
@@ -95,6 +102,8 @@ final class AnnouncedTerm implements TermWork {
 
   @Override
   public CompletionStage<?> stop(LossReason reason) {
+    // The term's own lease reports no loss while a closing client keeps it.
+    holds.keySet().stream().filter(Hold::isCutShort).forEach(hold -> hold.lose(reason));
     application.calls().add(this, Thread.currentThread());
     application
         .announcer()
@@ -116,8 +125,9 @@ final class AnnouncedTerm implements TermWork {
             List.of(new Hold.Part(lease, Duration.ZERO)),
             true,
             watched -> {
-              if (!lease.isValid()) {
-                watched.lose();
+              LossReason known = loss;
+              if (known != null) {
+                watched.lose(known);
               }
             });
     CompletableFuture<Boolean> released = new CompletableFuture<>();

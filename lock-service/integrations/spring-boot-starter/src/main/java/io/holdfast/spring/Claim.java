@@ -224,7 +224,7 @@ final class Claim implements Guard.Request {
         new Hold(
             names.stream().map(name -> Objects.requireNonNull(parts.get(name))).toList(),
             plan.keepAfterFailure(),
-            it -> it.leases().forEach(lease -> lease.onLost(why -> it.lose())));
+            it -> it.leases().forEach(lease -> lease.onLost(it::lose)));
     if (!acquired.isEmpty()) {
       hold.onEntered(staleReadCheck);
     }

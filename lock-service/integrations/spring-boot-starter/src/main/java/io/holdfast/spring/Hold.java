@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import io.holdfast.client.JobRun;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
+import io.holdfast.client.LossReason;
 import io.holdfast.client.OutcomeUnknownException;
 import io.holdfast.client.UnavailableException;
 import java.lang.System.Logger.Level;
@@ -34,7 +35,7 @@ final class Hold {
 
   private final List<Part> parts;
   private final Consumer<Hold> watchForLoss;
-  private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
+  private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
   private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
   private final CompletableFuture<Boolean> released = new CompletableFuture<>();
   private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
@@ -78,7 +79,27 @@ final class Hold {
 
   /** How long the lock of a part stays taken after the release. */
   Duration keepFor(Part part) {
-    return keeps || (succeededLate && !undone) ? part.keepFor : Duration.ZERO;
+    boolean kept = keeps || (succeededLate && !undone);
+    return kept && (keepsAfterFailure || !isCutShort(part)) ? part.keepFor : Duration.ZERO;
+  }
+
+  /** Work that returns after this may have stopped early, so it is no success. */
+  private static boolean isCutShort(Part part) {
+    return !part.lease.isValid() && !part.lease.isReleased();
+  }
+
+  boolean isCutShort() {
+    return parts.stream().anyMatch(Hold::isCutShort);
+  }
+
+  /**
+   * From now on, closing the client frees no lock before the last user has left.
+   *
+   * @param thread the one that runs the work, if it is tied to one
+   * @throws LeaseLostException if the client has begun to close
+   */
+  void beginWork(@Nullable Thread thread) {
+    parts.forEach(part -> part.lease.scoped(thread));
   }
 
   Activity activity() {
@@ -197,8 +218,8 @@ final class Hold {
     }
   }
 
-  void lose() {
-    lost.complete(true);
+  void lose(LossReason reason) {
+    lost.complete(reason);
   }
 
   boolean isLost() {
@@ -211,11 +232,31 @@ final class Hold {
     return first;
   }
 
+  /** The work should stop, because a lease is lost or the client is closing. */
+  void onStop(Runnable listener) {
+    CompletableFuture<Void> unused = loss().thenRun(listener);
+  }
+
+  /**
+   * A lock is gone. Not called for a closing client, whose locks stand: a cancelled future or
+   * subscription would end, and so free them, while the work behind it still runs.
+   */
   void onLost(Runnable listener) {
+    CompletableFuture<Void> unused =
+        loss()
+            .thenAccept(
+                reason -> {
+                  if (reason != LossReason.CLOSED) {
+                    listener.run();
+                  }
+                });
+  }
+
+  private CompletableFuture<LossReason> loss() {
     if (watchAsFirst()) {
       watchForLoss.accept(this);
     }
-    CompletableFuture<Void> unused = lost.thenRun(listener);
+    return lost;
   }
 
   /** The call has its outcome; a step or a transaction may still keep the leases. */
@@ -287,7 +328,7 @@ final class Hold {
         if (!part.endsPeriod) {
           part.lease.finish(keepFor(part));
         } else if (recordsSuccess(part)) {
-          part.lease.succeed();
+          failedIfCutShort(part).succeed();
         } else {
           releaseWithoutSuccess(part);
         }
@@ -301,6 +342,16 @@ final class Hold {
         throw unchecked(failure);
       }
     }
+  }
+
+  /**
+   * A closing client would still record a success. After this release, the attempt to do so throws.
+   */
+  private static Lease failedIfCutShort(Part part) {
+    if (isCutShort(part)) {
+      CompletableFuture<Void> unused = part.lease.releaseAsync();
+    }
+    return part.lease;
   }
 
   private void releaseWithoutSuccess(Part part) {
@@ -379,7 +430,7 @@ final class Hold {
       return part.lease.finishAsync(keepFor(part));
     }
     if (recordsSuccess(part)) {
-      return part.lease.succeedAsync();
+      return failedIfCutShort(part).succeedAsync();
     }
     warnIfReleasedByWork(part);
     return (progress.hasBegun() ? part.lease.releaseAsync() : part.lease.giveBackAsync())

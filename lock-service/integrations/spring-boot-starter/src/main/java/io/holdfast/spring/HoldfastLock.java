@@ -39,8 +39,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li>For return types such as {@code Object} or {@code List<?>}, futures in the runtime value
  *       keep the lock, also inside futures, arrays, JDK collections and {@code Optional}. The call
  *       waits for them unless it returns a {@code CompletionStage}.
- *   <li>The caller's transaction is not detected if its manager has synchronization disabled, or
- *       across a {@code Flow.Publisher}, which carries no Reactor context.
+ *   <li>The caller's transaction is not detected across a {@code Flow.Publisher}, which carries no
+ *       Reactor context.
  *   <li>After a cancellation, the lock does not wait for the commit of a reactive transaction that
  *       began in a nested call.
  *   <li>With {@link WhenBusy#SKIP}, if a request is granted after its session was lost, all

@@ -10,7 +10,7 @@ final class Interruption {
   static Interruption onLoss(Hold hold, boolean wanted) {
     Interruption interruption = new Interruption();
     if (wanted) {
-      hold.onLost(interruption::begin);
+      hold.onStop(interruption::begin);
     }
     return interruption;
   }

@@ -123,7 +123,7 @@ final class PeriodClaim implements Guard.Request {
         new Hold(
             List.of(new Hold.Part(lease, Duration.ZERO, true)),
             false,
-            it -> lease.onLost(why -> it.lose()));
+            it -> lease.onLost(it::lose));
     hold.allowGivingBack();
     return hold;
   }

@@ -112,6 +112,7 @@ final class ReactiveCall {
     return Flux.from(counted)
         .contextWrite(context -> context.put(OuterCalls.class, calls))
         .takeUntilOther(Mono.<Boolean>create(lost -> hold.onLost(() -> lost.success(true))))
+        .takeUntil(element -> hold.isCutShort()) // A closing client ends an endless publisher.
         .doOnTerminate(() -> ended = true)
         .doOnError(hold::failed)
         .onErrorResume(

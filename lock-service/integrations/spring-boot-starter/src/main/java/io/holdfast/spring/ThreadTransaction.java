@@ -1,44 +1,76 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Keeps a hold until the innermost transaction of the thread has ended. Not a record: Spring would
- * drop an equal one, which then never leaves the hold. Needs spring-tx.
+ * Keeps a hold until one transaction of the thread has ended. Not a record: Spring would drop an
+ * equal one, which then never leaves the hold. Needs spring-tx.
  */
 final class ThreadTransaction implements TransactionSynchronization {
   private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
 
   private final Hold hold;
 
+  /** Whether the transaction is rolled back if a lease is lost. */
+  private final boolean guardsCommit;
+
   /** A rollback to one of these does not undo the work. */
   private final Set<Object> laterSavepoints = new HashSet<>();
 
-  private ThreadTransaction(Hold hold) {
+  private ThreadTransaction(Hold hold, boolean guardsCommit) {
     this.hold = hold;
+    this.guardsCommit = guardsCommit;
   }
 
-  static boolean isActive() {
-    return TransactionSynchronizationManager.isSynchronizationActive()
-        && TransactionSynchronizationManager.isActualTransactionActive();
-  }
-
-  /** Does nothing without a transaction. */
+  /** Keeps the hold of a guarded method until the thread's active transactions have ended. */
   static void enlist(Hold hold) {
-    if (isActive() && hold.retain()) {
-      TransactionSynchronizationManager.registerSynchronization(new ThreadTransaction(hold));
+    if (enlist(hold, OpenTransactions.active(), true)) {
       TransactionHolds.ofThread().add(hold);
     }
   }
 
+  /**
+   * Keeps the lock of a lease that the application has acquired itself, until the thread's active
+   * transactions that can write have ended. A loss does not roll them back: the application may
+   * have been told that its work succeeded, and have made a payment.
+   */
+  static void enlist(Lease lease) {
+    List<OpenTransactions.Active> writing =
+        OpenTransactions.active().stream().filter(it -> !it.readOnly()).toList();
+    if (!writing.isEmpty()) {
+      Hold hold = new Hold(List.of(new Hold.Part(lease.share(), Duration.ZERO)), false, it -> {});
+      enlist(hold, writing, false);
+      TransactionHolds kept = TransactionHolds.ofThread();
+      kept.add(hold);
+      hold.abandon(); // The transactions are its only users.
+      kept.lendTo(lease);
+      hold.beginWork(Thread.currentThread());
+    }
+  }
+
+  private static boolean enlist(
+      Hold hold, List<OpenTransactions.Active> transactions, boolean guardsCommit) {
+    for (OpenTransactions.Active transaction : transactions) {
+      if (!hold.retain()) {
+        return false;
+      }
+      transaction.register().accept(new ThreadTransaction(hold, guardsCommit));
+    }
+    return !transactions.isEmpty();
+  }
+
   @Override
   public void beforeCommit(boolean readOnly) {
-    hold.requireValid();
+    if (guardsCommit) {
+      hold.requireValid();
+    }
   }
 
   @Override

@@ -1,9 +1,13 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.Lease;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The holds that a transaction keeps after their calls have ended. A later call in the transaction
@@ -14,7 +18,11 @@ final class TransactionHolds {
   private static final ThreadLocal<Map<String, Idle>> OF_THREAD =
       ThreadLocal.withInitial(ConcurrentHashMap::new);
 
-  record Idle(Hold hold, Hold.Part part) {}
+  /**
+   * @param user the last lease of the hold that the application got from the client. It reports no
+   *     end, so its entry stays, and is idle when that lease is released
+   */
+  record Idle(Hold hold, Hold.Part part, AtomicReference<@Nullable Lease> user) {}
 
   private final Map<String, Idle> byLock;
 
@@ -33,26 +41,53 @@ final class TransactionHolds {
 
   void add(Hold hold) {
     for (Hold.Part part : hold.parts()) {
-      Idle idle = new Idle(hold, part);
-      hold.onFinished(() -> giveBack(idle));
+      Idle idle = new Idle(hold, part, new AtomicReference<>());
+      hold.onFinished(() -> offer(idle, byLock::putIfAbsent));
       hold.onReleased(() -> byLock.remove(part.lease().lock(), idle));
     }
   }
 
-  /** Lends nothing if {@code keepFor} would have outlasted the caller's wait. */
-  Optional<Idle> borrow(String lock, Duration waitFor) {
+  /** Finds nothing if {@code keepFor} would have outlasted the caller's wait. */
+  Optional<Idle> find(String lock, Duration waitFor) {
     Idle idle = byLock.get(lock);
-    boolean lent =
-        idle != null
+    if (idle == null) {
+      return Optional.empty();
+    }
+    if (!idle.hold.isInUse() || !idle.part.lease().isValid()) {
+      byLock.remove(lock, idle);
+      return Optional.empty();
+    }
+    Lease user = idle.user.get();
+    boolean free =
+        (user == null || user.isReleased())
             && idle.hold.keepFor(idle.part).compareTo(waitFor) <= 0
-            && byLock.remove(lock, idle)
-            && idle.hold.isInUse();
-    return lent ? Optional.ofNullable(idle) : Optional.empty();
+            && idle.part.lease().keptFor().compareTo(waitFor) <= 0;
+    return free ? Optional.of(idle) : Optional.empty();
   }
 
+  /** For a guarded call, which must give it back. */
+  Optional<Idle> borrow(String lock, Duration waitFor) {
+    return find(lock, waitFor).filter(idle -> byLock.remove(lock, idle));
+  }
+
+  /** Lends the hold of a lease until that is released. Returns false if it is not kept here. */
+  boolean lendTo(Lease lease) {
+    Idle idle = byLock.get(lease.lock());
+    if (idle == null || idle.part.lease().token() != lease.token()) {
+      return false;
+    }
+    idle.user.set(lease);
+    return true;
+  }
+
+  /** It replaces the borrower's own hold, whose transaction may be an inner one that ends first. */
   void giveBack(Idle idle) {
+    offer(idle, byLock::put);
+  }
+
+  private void offer(Idle idle, BiConsumer<String, Idle> put) {
     String lock = idle.part.lease().lock();
-    byLock.putIfAbsent(lock, idle);
+    put.accept(lock, idle);
     if (!idle.hold.isInUse()) {
       byLock.remove(lock, idle);
     }

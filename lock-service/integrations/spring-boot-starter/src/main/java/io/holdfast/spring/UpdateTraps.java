@@ -1,15 +1,17 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.AcquireListener;
 import io.holdfast.client.HoldMode;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
@@ -17,9 +19,9 @@ import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
 
 /**
- * Warns of the two ways to lose an update under a lock: reading before the acquire, and releasing
- * before the commit. Each warning comes once for a guarded method, and once for all direct uses of
- * the client. It only observes, because either order can be harmless. Safe for use by many threads.
+ * Deals with the two ways to lose an update under a lock. A release before the commit is deferred.
+ * A read before the acquire can be harmless, so it gets a warning: once for a guarded method, and
+ * once for all direct uses of the client. Safe for use by many threads.
  */
 final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOrdered {
   static final String BEAN = "holdfastUpdateTraps";
@@ -28,8 +30,6 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
   private static final boolean HIBERNATE =
       Ending.isPresent("org.springframework.orm.jpa.EntityManagerHolder")
           && Ending.isPresent("org.hibernate.Session");
-  private static final boolean LISTENERS =
-      Ending.isPresent("org.springframework.transaction.TransactionExecutionListener");
 
   /** The configurations by which Spring Boot 4 and 3 turn open-in-view on. */
   private static final List<String> OPEN_IN_VIEW =
@@ -40,21 +40,15 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
   /** Set while a guard acquires. It has its own check, and keeps its locks until the commit. */
   private static final ThreadLocal<@Nullable Boolean> IN_GUARD = new ThreadLocal<>();
 
-  private enum Kind {
-    STALE_READ,
-    EARLY_RELEASE,
-    SEVERAL_MANAGERS
-  }
-
   /** A blocking acquire. */
   interface Acquire<T> {
     T run() throws InterruptedException;
   }
 
-  /** Methods and kinds. */
+  /** Methods, and the listener for direct uses. */
   private final Set<Object> warned = ConcurrentHashMap.newKeySet();
 
-  private final Consumer<Lease> listener = this::acquired;
+  private final AcquireListener listener = new DirectAcquires();
 
   private final ConfigurableListableBeanFactory beans;
   private final Environment environment;
@@ -93,7 +87,7 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
     if (GuardedMethod.TRANSACTIONS && bean instanceof HoldfastClient client) {
       client.addAcquireListener(listener);
     }
-    if (LISTENERS) {
+    if (GuardedMethod.TRANSACTIONS) {
       OpenTransactions.follow(bean);
     }
     return bean;
@@ -132,25 +126,33 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
       if (!before.isEmpty() && !Collections.disjoint(before, loadedContexts(method))) {
         warnOfStaleRead(method, "@HoldfastLock on " + method + ": the lock");
       }
-      if (hasSeveralManagers()) {
-        warnOfSeveralManagers("@HoldfastLock on " + method + ": the lock");
-      }
     };
   }
 
-  private void acquired(Lease lease) {
-    // The holders of a semaphore do not exclude each other, so it protects no update.
-    if (IN_GUARD.get() != null || lease.mode() == HoldMode.SEMAPHORE) {
-      return;
+  /** The application's own blocking calls of the client. */
+  private final class DirectAcquires implements AcquireListener {
+    @Override
+    public Optional<Lease> reusable(String lock, Duration wait) {
+      return IN_GUARD.get() != null
+          ? Optional.empty()
+          : TransactionHolds.ofThread().find(lock, wait).map(idle -> idle.part().lease());
     }
-    if (!loadedContexts(Kind.STALE_READ).isEmpty()) {
-      warnOfStaleRead(Kind.STALE_READ, "lock '" + lease.lock() + "'");
-    }
-    if (hasSeveralManagers()) {
-      warnOfSeveralManagers("lock '" + lease.lock() + "'");
-    }
-    if (!warned.contains(Kind.EARLY_RELEASE)) {
-      EarlyRelease.watch(lease, () -> warnOfEarlyRelease(lease));
+
+    @Override
+    public void acquired(Lease lease) {
+      // The holders of a semaphore do not exclude each other, so it protects no update.
+      if (IN_GUARD.get() != null
+          || lease.mode() == HoldMode.SEMAPHORE
+          || TransactionHolds.ofThread().lendTo(lease)) {
+        return;
+      }
+      // The release of a period is its record, whose outcome the caller waits for.
+      if (lease.mode() == HoldMode.EXCLUSIVE && lease.period().isEmpty()) {
+        ThreadTransaction.enlist(lease);
+      }
+      if (!loadedContexts(this).isEmpty()) {
+        warnOfStaleRead(this, "lock '" + lease.lock() + "'");
+      }
     }
   }
 
@@ -159,44 +161,15 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
   }
 
   private void warnOfStaleRead(Object subject, String lock) {
-    warnOnce(
-        subject,
-        lock
-            + " was acquired while the persistence context had entities. Reading one again returns"
-            + " its old state, so an update of it can be lost. Lock before the transaction begins,"
-            + " with spring.jpa.open-in-view=false. This is harmless if you refresh the entity under"
-            + " the lock, or update only entities that are first read under it");
-  }
-
-  private boolean hasSeveralManagers() {
-    return LISTENERS
-        && !warned.contains(Kind.SEVERAL_MANAGERS)
-        && OpenTransactions.haveSeveralManagers();
-  }
-
-  private void warnOfSeveralManagers(String lock) {
-    warnOnce(
-        Kind.SEVERAL_MANAGERS,
-        lock
-            + " is used in transactions of several transaction managers. The starter follows only"
-            + " the innermost one, so the lock can be released before an outer one commits, and an"
-            + " update can be lost. Lock before the outermost transaction begins");
-  }
-
-  private void warnOfEarlyRelease(Lease lease) {
-    warnOnce(
-        Kind.EARLY_RELEASE,
-        "lock '"
-            + lease.lock()
-            + "' was released before its enclosing transaction ended. The next holder does not see"
-            + " uncommitted changes, so an update can be lost. Begin and commit the transaction"
-            + " under the lock, or use @HoldfastLock, which keeps the lock until the commit");
-  }
-
-  private void warnOnce(Object subject, String warning) {
     if (warned.add(subject)) {
       LOG.log(
-          Level.WARNING, warning + ". See the tutorial 'Protect an update'; this is logged once");
+          Level.WARNING,
+          lock
+              + " was acquired while the persistence context had entities. Reading one again returns"
+              + " its old state, so an update of it can be lost. Lock before the transaction begins,"
+              + " with spring.jpa.open-in-view=false. This is harmless if you refresh the entity under"
+              + " the lock, or update only entities that are first read under it. See the tutorial"
+              + " 'Protect an update'; this is logged once");
     }
   }
 }
