@@ -76,4 +76,4 @@ def connect(client: Client) -> TryLock:
     return try_lock
 
 
-serve("consul-http", connect, many_locks=True)
+serve("consul-http", connect)

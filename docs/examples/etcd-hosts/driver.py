@@ -48,4 +48,4 @@ def connect(client: Client) -> TryLock:
     return try_lock
 
 
-serve("etcd-gateway", connect, many_locks=True)
+serve("etcd-gateway", connect)

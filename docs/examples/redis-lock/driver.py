@@ -58,4 +58,4 @@ def connect(client: Client) -> TryLock:
     return try_lock
 
 
-serve("redis-lock", connect, many_locks=True)
+serve("redis-lock", connect)

@@ -87,9 +87,8 @@ final class ClientSetup implements AutoCloseable {
     machines = ExistingMachines.of(spec.commandLine(), system, endpoints, settings, named);
     checkEndpoints(system);
     if (machines.isPresent() && !namesFaults()) {
-      spec.commandLine()
-          .getErr()
-          .println("holdfast chaos: existing machines get only the faults that --faults names");
+      throw wrong(
+          "existing machines have no default faults; pass --faults with their names, --faults none, or --schedule");
     }
   }
 

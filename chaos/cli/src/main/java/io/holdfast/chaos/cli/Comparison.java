@@ -3,6 +3,7 @@ package io.holdfast.chaos.cli;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunStatus;
+import io.holdfast.checker.verdict.Conclusion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,7 +31,7 @@ record Comparison(String command, List<Cell> cells) {
   /** Whether every run is valid or invalid. */
   boolean isConclusive() {
     return cells.stream()
-        .allMatch(cell -> cell.run() != null && !cell.run().conclusion().equals("unknown"));
+        .allMatch(cell -> cell.run() != null && cell.run().verdict() != Conclusion.UNKNOWN);
   }
 
   String markdown() {
@@ -105,7 +106,7 @@ record Comparison(String command, List<Cell> cells) {
     StringBuilder list = new StringBuilder();
     for (Cell cell : cells) {
       RunRecord run = cell.run();
-      if (run == null || !run.conclusion().equals("valid")) {
+      if (run == null || run.verdict() != Conclusion.VALID) {
         String why =
             run == null ? "the run failed; see its output." : String.join(" ", run.reasons());
         list.append("- **%s, %s**: %s\n".formatted(cell.system(), cell.fault(), why));

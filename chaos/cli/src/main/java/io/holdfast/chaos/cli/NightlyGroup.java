@@ -2,6 +2,7 @@ package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.holdfast.containers.ContainerSettings;
+import io.holdfast.chaos.report.Untested;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -140,7 +141,7 @@ record NightlyGroup(String name, List<String> faults, List<String> options, List
       }
       List<String> all = Stream.concat(subject.stream(), mixed.stream()).toList();
       for (String fault : all) {
-        offer.withheldWhy(fault).ifPresent(why -> untested.add(new Fact("fault " + fault, why)));
+        offer.withheldWhy(fault).ifPresent(why -> untested.add(Untested.FAULT.of(fault, why)));
       }
       return new NightlyGroup(
           name, all.stream().filter(offer.faults()::contains).toList(), kept, untested);
@@ -183,7 +184,7 @@ record NightlyGroup(String name, List<String> faults, List<String> options, List
             groups.stream().flatMap(group -> group.untested.stream()).distinct(),
             UNGUARDED.stream()
                 .filter(offer::hasWorkload)
-                .map(name -> new Fact("workload " + name, FAILS_ON_PURPOSE)))
+                .map(name -> Untested.WORKLOAD.of(name, FAILS_ON_PURPOSE)))
         .toList();
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.cli;
 
+import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.report.FailedRun;
 import io.holdfast.chaos.report.Night.Attempt;
 import io.holdfast.chaos.report.RunFolder;
@@ -56,6 +57,7 @@ record NightlyRuns(NightlyCommand.Runner runner, Path out, String system, long n
     Path failure = out.resolve("running-" + seed + ".failure");
     List<String> arguments = new ArrayList<>(List.of("--out", out.toString(), "--seed", seed));
     arguments.addAll(List.of(RunCommand.FAILURE_FILE, failure.toString()));
+    arguments.add(RunSettings.SKIP_UNSUPPORTED);
     arguments.addAll(options);
     String cause;
     Files.writeString(log, "");

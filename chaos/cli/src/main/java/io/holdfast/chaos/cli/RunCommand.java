@@ -106,7 +106,7 @@ final class RunCommand implements Callable<Integer> {
       split = ",",
       defaultValue = "kill,pause,partition",
       description =
-          "Faults to inject, 'none' or 'all'. Default: ${DEFAULT-VALUE}; with --endpoints or hosts, none")
+          "Faults to inject, 'none' or 'all'. Default: ${DEFAULT-VALUE}; with --endpoints, none; required on hosts")
   private List<String> faults;
 
   @Option(
@@ -206,6 +206,10 @@ final class RunCommand implements Callable<Integer> {
   /** Where a night reads why the run ended without a record. */
   @Option(names = FAILURE_FILE, hidden = true)
   private @Nullable Path failureFile;
+
+  /** A night chooses the faults, so one that this machine cannot inject is only listed. */
+  @Option(names = RunSettings.SKIP_UNSUPPORTED, hidden = true)
+  private boolean skipsUnsupported;
 
   @Mixin private ClientSetup clientSetup = new ClientSetup();
 
@@ -373,6 +377,9 @@ final class RunCommand implements Callable<Integer> {
     if (secured) {
       options.put(SECURED, "true");
     }
+    if (skipsUnsupported || faults.equals(List.of("all"))) {
+      options.put(RunSettings.SKIP_UNSUPPORTED, "true");
+    }
     Optional.ofNullable(bug).ifPresent(it -> options.put("--bug", it));
     Optional.ofNullable(label).ifPresent(it -> options.put("--label", it));
     return options;
@@ -524,6 +531,9 @@ final class RunCommand implements Callable<Integer> {
     }
     command.append(" --workload ").append(String.join(",", workloads));
     command.append(" --faults ").append(String.join(",", faults));
+    if (skipsUnsupported) {
+      command.append(" " + RunSettings.SKIP_UNSUPPORTED);
+    }
     command.append(" --time-limit ").append(ClientSetup.quoted(timeLimit));
     if (!on.equals(SimulatedConductor.ON)) {
       command.append(" --every ").append(ClientSetup.quoted(every)).append(scheduling.arguments());

@@ -11,6 +11,7 @@ import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.run.Conductor;
 import io.holdfast.chaos.run.Progress;
 import io.holdfast.chaos.run.TrialProgress;
+import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.cli.text.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -154,7 +155,7 @@ final class ScheduleOptions {
   /** Shrinks an invalid run, if that was asked for. The further runs are kept in its folder. */
   void shrink(Testbed testbed, RunSettings settings, RunRecord record, Progress progress)
       throws IOException {
-    if (tries == null || !record.conclusion().equals("invalid")) {
+    if (tries == null || record.verdict() != Conclusion.INVALID) {
       return;
     }
     if (Conductor.brokeDownWhy(record).isPresent()) {

@@ -123,7 +123,9 @@ class ExistingMachinesIT {
     RunRecord record =
         run(RunExit.VALID, "--faults=kill,pause,partition", "--time-limit=35s", "--shapes=spaced");
 
-    assertThat(record.faults()).hasSize(3);
+    assertThat(record.faults())
+        .map(RunRecord.Fault::nemesis)
+        .containsOnly("kill", "pause", "partition");
     assertThat(RunFolder.below(work.resolve("runs")).get(0).peers().resolve("peer-3/peer.log"))
         .content()
         .contains("elected leader");
@@ -203,7 +205,9 @@ class ExistingMachinesIT {
             "--time-limit=35s",
             "--shapes=spaced");
 
-    assertThat(record.faults()).hasSize(3);
+    assertThat(record.faults())
+        .map(RunRecord.Fault::nemesis)
+        .containsOnly("kill", "pause", "partition");
     assertThat(work.resolve("output")).content().contains("the states of all 3 peers are equal");
     assertThat(record.outcome().leaderChanges()).isNotEmpty();
     assertThat(hosts.onAll("ps -C java -o state= || :"))

@@ -62,11 +62,12 @@ class ExistingMachinesTest {
   }
 
   @Test
-  void noFaultIsMadeByDefault() throws IOException {
-    assertThat(run(HOSTS, "--dry-run")).isZero();
+  void runWithoutFaultsMustSaySo() throws IOException {
+    assertThat(run(HOSTS, "--seed=1")).isEqualTo(RunExit.USAGE);
+    assertThat(run(HOSTS, "--dry-run --faults=none")).isZero();
 
     assertThat(said.toString())
-        .contains("only the faults that --faults names")
+        .contains("no default faults; pass --faults")
         .doesNotContain("kill -s", "iptables", "touch begun");
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -85,10 +86,12 @@ class LocalHostIT {
   }
 
   @Test
-  void attackFromJavaMakesNoFaultByDefaultAndKeepsToThePrefix() throws Exception {
+  void attackFromJavaMustNameItsFaultsAndKeepsToThePrefix() throws Exception {
     Attack attack = Attack.on(SystemFile.read(file)).timeLimit(Duration.ofSeconds(1));
 
-    assertThat(attack.run(work.resolve("run")).faults()).isEmpty();
+    assertThatThrownBy(() -> attack.run(work.resolve("run")))
+        .hasMessageContaining("no default faults");
+    assertThat(attack.faults().run(work.resolve("run")).faults()).isEmpty();
     assertLocksHadThePrefixAndTheServerIsDownAgain();
   }
 
@@ -100,7 +103,12 @@ class LocalHostIT {
             .formatted(Ports.reserve()));
 
     int exit =
-        run("--system=" + file, "--out=" + work, "--workload=election", "--client-processes=1");
+        run(
+            "--system=" + file,
+            "--out=" + work,
+            "--faults=none",
+            "--workload=election",
+            "--client-processes=1");
 
     assertThat(exit).isEqualTo(RunExit.USAGE);
     assertThat(said.toString()).contains("election has clients of its own", "'hosts'");

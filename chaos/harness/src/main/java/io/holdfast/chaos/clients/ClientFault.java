@@ -97,6 +97,11 @@ public enum ClientFault {
     }
 
     @Override
+    public boolean canAffect(ClusterUnderTest cluster) {
+      return fault != SPLIT || cluster.peers().size() > 1;
+    }
+
+    @Override
     public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
         throws IOException, InterruptedException {
       List<ClientHost> used = targets.get();

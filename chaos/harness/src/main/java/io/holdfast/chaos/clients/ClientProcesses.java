@@ -16,6 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,6 +40,9 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   public static final int COUNT_DEFAULT = 3;
 
   private static final int FAILOVER_PROTOCOL = 3;
+
+  /** The feature of a driver that can hold many locks, and leaves the choice to the harness. */
+  private static final String SHARED_THREAD = "sharedThread";
 
   /** The feature of the protocol that each capability needs, if any. */
   static final Map<Capability, String> FEATURES =
@@ -159,7 +163,11 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
 
   /** Enables the kinds of call to which the driver opts in, and those that these faults allow. */
   public void selectCallKinds(List<String> faults) {
-    Set<String> features = hosts.get(0).process().features();
+    Set<String> features = new HashSet<>(hosts.get(0).process().features());
+    // A connection for each of many holds could exceed the server's limit.
+    if (features.contains(SHARED_THREAD) && !Capability.tiesToConnections(capabilities)) {
+      features.add(CallKind.MANY_LOCKS.enabledBy());
+    }
     boolean mayCutOff = freesLocks() && access.dialect() != null;
     callKinds =
         Arrays.stream(CallKind.values())

@@ -240,6 +240,7 @@ final class ProcessLocks implements LockDriver, CallControl, CallControl.Source 
       RemoteHold hold, long sentNanos, JsonNode answer, CompletableFuture<Optional<Hold>> result) {
     host.served(sentNanos);
     hold.extend(sentNanos, answer);
+    hold.renews = answer.path("renews").asBoolean();
     Runnable deliver =
         () -> {
           // The history has no way to say "granted, but never certain".
@@ -458,6 +459,7 @@ final class ProcessLocks implements LockDriver, CallControl, CallControl.Source 
     private long certainUntilNanos = System.nanoTime();
     private boolean lost;
     private boolean retained;
+    private boolean renews;
     private final CompletableFuture<Loss> loss = new CompletableFuture<>();
     private @Nullable CompletableFuture<Void> released;
 
@@ -502,6 +504,11 @@ final class ProcessLocks implements LockDriver, CallControl, CallControl.Source 
     @Override
     public long token() {
       return token;
+    }
+
+    @Override
+    public boolean renews() {
+      return renews;
     }
 
     @Override

@@ -102,6 +102,11 @@ public interface LockDriver {
      */
     long remainingNanos();
 
+    /** Whether the driver renews this hold. A run is then valid only if one outlived its TTL. */
+    default boolean renews() {
+      return false;
+    }
+
     /** Releases the lock. Fails unless the service has confirmed the release. */
     CompletableFuture<Void> release();
 

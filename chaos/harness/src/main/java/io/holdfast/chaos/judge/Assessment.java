@@ -10,6 +10,7 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.Format;
 import io.holdfast.checker.input.HistoryReader;
 import io.holdfast.checker.report.ReportContext;
+import io.holdfast.checker.verdict.Conclusion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,16 +21,27 @@ import java.util.Optional;
 /** Applies every check to a run, and writes its record and its report. */
 public final class Assessment {
   /** In the order of the report. */
-  private static final List<Check> CHECKS =
+  private static final List<Named> CHECKS =
       List.of(
-          Judge::checkWorkloads,
-          TermLeaders::check,
-          Judge::checkHoldsAndScenes,
-          HolderOverlaps::check,
-          Failovers::check,
-          StuckLocks::check,
-          StoredEvidence::check,
-          Counting::check);
+          new Named("workloads", Judge::checkWorkloads),
+          new Named("leaders", TermLeaders::check),
+          new Named("holds and scenes", Judge::checkHoldsAndScenes),
+          new Named("holder overlaps", HolderOverlaps::check),
+          new Named("failovers", Failovers::check),
+          new Named("stuck locks", StuckLocks::check),
+          new Named("stored evidence", StoredEvidence::check),
+          new Named("counting", Counting::check));
+
+  private record Named(String name, Check check) {
+    /** A check that throws must not cost the run its report, or the others their results. */
+    Check.Result apply(Check.StoredRun run) {
+      try {
+        return check.check(run);
+      } catch (IOException | RuntimeException | AssertionError | StackOverflowError thrown) {
+        return Check.Result.of(List.of(Check.failed(name, "not checked", thrown)));
+      }
+    }
+  }
 
   private final RunFolder folder;
   private final Subject subject;
@@ -64,6 +76,10 @@ public final class Assessment {
   }
 
   private RunRecord conclude(RunRecord stored) throws IOException {
+    Map<String, String> descriptions = new HashMap<>();
+    subject
+        .workloadsOf(stored)
+        .forEach(it -> descriptions.put(it.name(), it.description(subject.capabilities())));
     Counting counting = new Counting(history, stored);
     List<RunRecord.Fault> faults = counting.faults();
     RunRecord record = stored.with(stored.outcome(), faults, counting.untestedFaults(faults));
@@ -71,15 +87,15 @@ public final class Assessment {
     var run = new Check.StoredRun(folder, record, history, subject, suspensions, counting, judge);
     List<Judged> judged = new ArrayList<>();
     List<String> lacks = new ArrayList<>();
-    for (Check check : CHECKS) {
-      Check.Result result = check.check(run);
+    for (Named check : CHECKS) {
+      Check.Result result = check.apply(run);
       judged.addAll(result.verdicts());
       lacks.addAll(result.lacks());
       record = result.details().apply(record);
     }
     StoredEvidence.keepViolations(run, judged);
     Optional<String> doubt = suspensions.doubt(record, judged);
-    record = Verdicts.concluded(record, judged, lacks, doubt);
+    record = record.concluded(Conclusion.UNKNOWN.word(), List.of(), judged);
     if (record.setup().countingRule()) {
       Promises promises = new Promises(run, record, doubt.isPresent());
       record =
@@ -87,11 +103,9 @@ public final class Assessment {
               .with(record.outcome(), faults, promises.notTested())
               .withPromises(promises.cells());
     }
+    lacks.addAll(counting.lacks(faults, record.notTested()));
+    record = Verdicts.concluded(record, judged, lacks, doubt);
     RunFolder.writeJson(folder.record(), record);
-    Map<String, String> descriptions = new HashMap<>();
-    subject
-        .workloadsOf(record)
-        .forEach(it -> descriptions.put(it.name(), it.description(subject.capabilities())));
     RunPage.write(folder, record, history, descriptions);
     return record;
   }

@@ -5,6 +5,7 @@ import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.verdict.Conclusion;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -40,7 +41,24 @@ interface Check {
   /** A verdict on {@code count} items of a file of the run: valid unless there are findings. */
   static Judged verdict(String name, String rule, int count, String file, List<Finding> wrong) {
     List<String> sentences = wrong.stream().map(Finding::text).toList();
-    String word = wrong.isEmpty() ? "valid" : "invalid";
+    return verdict(name, rule, count, file, wrong, sentences);
+  }
+
+  /** The same with sentences of the check's own. */
+  static Judged verdict(
+      String name,
+      String rule,
+      int count,
+      String file,
+      List<Finding> wrong,
+      List<String> sentences) {
+    String word = (wrong.isEmpty() ? Conclusion.VALID : Conclusion.INVALID).word();
     return new Judged(name, rule, true, word, count, file, null, sentences, List.of(), wrong);
+  }
+
+  /** The verdict of a check that threw. It says nothing about the service. */
+  static Judged failed(String name, String rule, Throwable thrown) {
+    List<String> why = List.of("the check failed with " + thrown);
+    return new Judged(name, rule, true, Conclusion.UNKNOWN.word(), 0, "history.jsonl", null, why);
   }
 }

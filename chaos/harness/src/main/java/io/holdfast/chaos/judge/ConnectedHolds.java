@@ -8,7 +8,6 @@ import io.holdfast.chaos.workload.Caller;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
-import io.holdfast.checker.input.HistoryReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +16,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The holds of a history whose locks are tied to connections. When a fault breaks a connection, the
@@ -111,6 +109,6 @@ final class ConnectedHolds {
     }
     events.sort(Comparator.comparingLong(it -> it.path("time").asLong()));
     Files.write(file, events.stream().map(ObjectNode::toString).toList());
-    return HistoryReader.read(file, Optional.empty()).history();
+    return HistoryPart.read(file);
   }
 }

@@ -4,18 +4,22 @@ import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.hold.HoldEvidence;
 import io.holdfast.chaos.hold.HoldKind;
 import io.holdfast.chaos.report.Figures;
+import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Exposure;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.report.ShapeCounts;
+import io.holdfast.chaos.report.Untested;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Outcome;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Decides from a history which faults and workloads count, and whether that allows a verdict. */
@@ -33,9 +37,6 @@ public final class Counting {
 
   private static final String BY_SUCCESSES =
       "The workloads use no locks, so a fault counts if operations succeeded before and after it.";
-
-  /** The name of the fact that says why a run on real peers has no contended holds. */
-  public static final String NO_HOLDS = "no contended holds";
 
   /** Why a {@linkplain HoldEvidence.Fate#CAPPED capped} hold ended during its fault. */
   static final String CAPPED =
@@ -58,16 +59,15 @@ public final class Counting {
     this.run = run;
     this.holds = new HoldEvidence(history, HoldKind.EXCLUSIVE);
     this.stored = !run.setup().countingRule();
-    this.byHolds = !stored && !run.simulated() && run.fact(NO_HOLDS).isEmpty();
+    this.byHolds = !stored && !run.simulated() && RunFact.NO_HOLDS.in(run).isEmpty();
     this.grantsMillis = Figures.trafficMillis(history);
     this.earlier = new EarlierCounting(run, grantsMillis);
   }
 
   /** The rule of a run with these facts. */
   static Fact rule(String on, List<Fact> facts) {
-    String real =
-        facts.stream().anyMatch(it -> it.name().equals(NO_HOLDS)) ? BY_SUCCESSES : BY_HOLDS;
-    return new Fact(RunRecord.COUNTING, on.equals(RunRecord.SIMULATION) ? BY_GRANTS : real);
+    String real = RunFact.NO_HOLDS.in(facts).isPresent() ? BY_SUCCESSES : BY_HOLDS;
+    return RunFact.COUNTING.of(on.equals(RunRecord.SIMULATION) ? BY_GRANTS : real);
   }
 
   static Check.Result check(Check.StoredRun run) {
@@ -75,7 +75,7 @@ public final class Counting {
     run.record().faults().stream()
         .filter(it -> it.error() != null)
         .forEach(it -> lacks.add("the fault " + it.nemesis() + " failed: " + it.error()));
-    lacks.addAll(run.counting().lacks(run.record().faults()));
+    RunFact.UNPROVEN.in(run.record()).ifPresent(lacks::add);
     return Check.Result.lacking(lacks);
   }
 
@@ -150,7 +150,7 @@ public final class Counting {
       List<Fault> worked = made.stream().filter(it -> it.error() == null).toList();
       if (worked.stream().noneMatch(Fault::counts)) {
         String why = worked.isEmpty() ? "it failed" : String.valueOf(worked.get(0).note());
-        untested.add(new Fact("fault " + name, made.isEmpty() ? "it was never injected" : why));
+        untested.add(Untested.FAULT.of(name, made.isEmpty() ? "it was never injected" : why));
       }
     }
     return untested;
@@ -160,8 +160,12 @@ public final class Counting {
     return faults.stream().filter(it -> it.nemesis().equals(name) && !isScenes(it)).toList();
   }
 
-  /** Why the faults and holds allow no verdict; empty if they do. */
-  List<String> lacks(List<Fault> faults) {
+  /**
+   * Why the faults and holds allow no verdict; empty if they do.
+   *
+   * @param untested all that the run did not test
+   */
+  List<String> lacks(List<Fault> faults, List<Fact> untested) {
     if (run.supportsNoFault()) {
       return List.of("this host can make none of the faults");
     }
@@ -178,22 +182,31 @@ public final class Counting {
       return List.of("no fault counts: " + why);
     }
     List<String> lacks = new ArrayList<>();
-    for (String name : byHolds ? run.settings().faults() : List.<String>of()) {
-      List<Fault> harmful = ofType(faults, name).stream().filter(it -> !it.harmless()).toList();
-      if (!harmful.isEmpty() && harmful.stream().noneMatch(Fault::counts)) {
+    Set<String> names = new LinkedHashSet<>(run.settings().faults());
+    names.addAll(run.setup().requiredFaults());
+    for (String name : names) {
+      List<Fault> made = ofType(faults, name);
+      List<Fault> harmful = made.stream().filter(it -> !it.harmless()).toList();
+      if (byHolds && !harmful.isEmpty() && harmful.stream().noneMatch(Fault::counts)) {
         lacks.add("the fault " + name + " never counts: " + harmful.get(0).note());
+      } else if (run.setup().requiredFaults().contains(name) && !hadNothingToHit(made)) {
+        Untested.FAULT
+            .why(name, untested)
+            .ifPresent(why -> lacks.add("the fault " + name + " tested nothing: " + why));
       }
     }
     return lacks;
   }
 
+  /** Whether each was seen to work, but on something that the service does not use. */
+  static boolean hadNothingToHit(List<Fault> made) {
+    return !made.isEmpty() && made.stream().allMatch(it -> it.harmless() && it.verified() != null);
+  }
+
   /** Why a workload does not count; empty if it does. */
   Optional<String> idleWhy(Workload workload) {
     Optional<String> recorded =
-        run.notTested().stream()
-            .filter(it -> stored && it.name().equals("workload " + workload.name()))
-            .map(Fact::value)
-            .findFirst();
+        Untested.WORKLOAD.why(workload.name(), run.notTested()).filter(why -> stored);
     if (recorded.isPresent()) {
       return recorded;
     }

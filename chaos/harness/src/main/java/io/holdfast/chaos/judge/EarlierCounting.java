@@ -3,6 +3,7 @@ package io.holdfast.chaos.judge;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.chaos.report.Untested;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -83,13 +84,11 @@ final class EarlierCounting {
   /** The fault types that the run asked for and did not test, with the reason. */
   List<Fact> untested(List<Fault> faults) {
     List<Fact> untested =
-        new ArrayList<>(
-            run.notTested().stream().filter(it -> it.name().startsWith("fault ")).toList());
+        new ArrayList<>(run.notTested().stream().filter(Untested.FAULT::includes).toList());
     for (String name : run.recordsFaults() ? run.settings().faults() : List.<String>of()) {
       List<Fault> made = faults.stream().filter(it -> it.nemesis().equals(name)).toList();
-      if (made.stream().noneMatch(Fault::counts)
-          && untested.stream().noneMatch(it -> it.name().equals("fault " + name))) {
-        untested.add(new Fact("fault " + name, made.isEmpty() ? "it was never injected" : IDLE));
+      if (made.stream().noneMatch(Fault::counts) && Untested.FAULT.why(name, untested).isEmpty()) {
+        untested.add(Untested.FAULT.of(name, made.isEmpty() ? "it was never injected" : IDLE));
       }
     }
     return untested;

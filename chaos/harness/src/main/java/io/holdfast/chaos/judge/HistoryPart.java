@@ -6,6 +6,8 @@ import io.holdfast.checker.history.Mark;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.ValueSlot;
+import io.holdfast.checker.input.HistoryReader;
+import io.holdfast.checker.input.ReadOptions;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -116,5 +119,11 @@ final class HistoryPart {
         }
       }
     }
+  }
+
+  /** Reads a part that was written to a file, which does not name the unit of its TTLs. */
+  static History read(Path file) {
+    return HistoryReader.readFile(file, ReadOptions.defaults().withTtlUnit(TimeUnit.MILLISECONDS))
+        .history();
   }
 }

@@ -76,18 +76,8 @@ final class HolderOverlaps {
             .toList();
     List<String> sentences = new ArrayList<>(wrong.stream().map(Finding::text).toList());
     sentences.add(summary());
-    String word = wrong.isEmpty() ? "valid" : "invalid";
-    return new Judged(
-        PromiseTable.CONNECTIONS,
-        RULE,
-        true,
-        word,
-        holds.size(),
-        "history.jsonl",
-        null,
-        sentences,
-        List.of(),
-        wrong);
+    return Check.verdict(
+        PromiseTable.CONNECTIONS, RULE, holds.size(), "history.jsonl", wrong, sentences);
   }
 
   private String summary() {

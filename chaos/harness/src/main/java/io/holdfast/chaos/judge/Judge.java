@@ -6,14 +6,16 @@ import io.holdfast.chaos.history.LockMark;
 import io.holdfast.chaos.history.Suspension;
 import io.holdfast.chaos.history.UnplayedScene;
 import io.holdfast.chaos.hold.HoldKind;
+import io.holdfast.chaos.hold.HoldTrials;
 import io.holdfast.chaos.hold.SceneEvidence;
 import io.holdfast.chaos.hold.Scenes;
 import io.holdfast.chaos.report.Captions;
+import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunFolder;
-import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
+import io.holdfast.chaos.report.Untested;
 import io.holdfast.chaos.workload.Caller;
 import io.holdfast.chaos.workload.ChosenTtl;
 import io.holdfast.chaos.workload.Judgement;
@@ -99,27 +101,30 @@ final class Judge {
     List<Judged> judged = new ArrayList<>();
     List<String> lacks = new ArrayList<>();
     List<Fact> untested = new ArrayList<>(run.record().notTested());
-    Optional<String> stop = run.record().fact(RunRecord.STOPPED).map(it -> "the run stopped early");
+    Optional<String> stop = RunFact.STOPPED.in(run.record()).map(it -> "the run stopped early");
     for (Workload workload : run.subject().workloadsOf(run.record())) {
       judged.addAll(run.judge().judge(workload));
       Optional<String> lack =
           stop.or(() -> run.counting().idleWhy(workload))
               .or(() -> run.judge().missingEvidence(workload));
       lack.ifPresent(why -> lacks.add(workload.name() + ": " + why));
-      lack.ifPresent(why -> untested.add(new Fact("workload " + workload.name(), why)));
+      lack.ifPresent(why -> untested.add(Untested.WORKLOAD.of(workload.name(), why)));
     }
     UnplayedScene.in(run.history())
-        .forEach(it -> untested.add(new Fact(UnplayedScene.PREFIX + it.name(), it.why())));
+        .forEach(it -> untested.add(Untested.SCENE.of(it.name(), it.why())));
     return new Check.Result(judged, lacks, it -> it.with(it.outcome(), it.faults(), untested));
   }
 
   static Check.Result checkHoldsAndScenes(Check.StoredRun run) throws IOException {
     List<Judged> judged = new ArrayList<>();
     for (HoldKind kind : run.counting().holdKinds()) {
-      judged.add(run.judge().judge(kind));
+      judged.add(run.judge().judge(kind.title(), kind.prefix(), kind.model()));
     }
     if (run.record().setup().scenes() && SceneEvidence.isPresent(run.history())) {
       judged.add(run.judge().judgeScenes());
+    }
+    if (run.history().keys().stream().anyMatch(it -> it.startsWith(HoldTrials.PREFIX))) {
+      judged.add(run.judge().judge(HoldTrials.NAME, HoldTrials.PREFIX, HoldKind.EXCLUSIVE.model()));
     }
     return Check.Result.of(judged);
   }
@@ -138,12 +143,10 @@ final class Judge {
     return verdicts;
   }
 
-  /** Judges the contended holds of one kind. */
-  Judged judge(HoldKind kind) throws IOException {
-    Judgement judgement = new Judgement.ByModel("", kind.model());
-    HistoryPart part = part(kind.prefix(), judgement);
-    History history = save(part, judgement, kind.title());
-    return judge(kind.title(), true, judgement, history, kind.title());
+  /** Judges holds of the harness's own clients. */
+  private Judged judge(String name, String prefix, String model) throws IOException {
+    Judgement judgement = new Judgement.ByModel("", model);
+    return judge(name, true, judgement, save(part(prefix, judgement), judgement, name), name);
   }
 
   /** Judges the scenes. */
@@ -188,9 +191,13 @@ final class Judge {
 
   /** What the workload's first judgement lacks for a verdict, besides traffic. */
   Optional<String> missingEvidence(Workload workload) {
-    return workload.judgements().stream()
-        .findFirst()
-        .flatMap(first -> workload.missingEvidence(part(workload.prefix(), first).history()));
+    try {
+      return workload.judgements().stream()
+          .findFirst()
+          .flatMap(first -> workload.missingEvidence(part(workload.prefix(), first).history()));
+    } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
+      return Optional.of("its check for missing evidence failed with " + thrown);
+    }
   }
 
   /**
@@ -253,7 +260,8 @@ final class Judge {
       boolean allKeys = ofHolds || own != null || wasSuspended;
       Verdict verdict =
           new LinearizabilityChecker(allKeys ? options.withFailFast(false) : options)
-              .check(model, history);
+              .judge(model, history)
+              .verdict();
       if (mustHold) {
         unchecked.add(workload, rule, history, verdict);
       }
@@ -315,6 +323,11 @@ final class Judge {
       String why = "the history cannot be checked: " + e.getMessage();
       return new Judged(
           workload, rule, mustHold, Conclusion.UNKNOWN.word(), 0, file, null, List.of(why));
+    } catch (RuntimeException | AssertionError | StackOverflowError thrown) {
+      if (mustHold) {
+        unchecked.addAll(workload, rule, history);
+      }
+      return note(history, Check.failed(workload, rule, thrown), Set.of());
     }
   }
 

@@ -10,6 +10,8 @@ import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.chaos.report.RunRecord.Violation;
+import io.holdfast.chaos.report.Untested;
+import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.pages.Html;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,11 +44,16 @@ final class Promises {
     this.run = run;
     this.isExcused = isExcused;
     this.unchecked = stored.judge().unchecked();
-    this.reactions = new Reactions(stored.history(), run);
+    this.reactions =
+        new Reactions(
+            stored.history().marks(),
+            run.faults(),
+            run.outcome().leaderChanges(),
+            run.setup().detection());
     this.capabilities = stored.subject().capabilities();
     this.trials = new Trials(stored.history(), run, stored.judge()::passed);
     for (Judged judged : run.judged()) {
-      if (judged.mustHold() && judged.conclusion().equals("invalid")) {
+      if (judged.mustHold() && judged.verdict() == Conclusion.INVALID) {
         addBreaches(judged);
       }
     }
@@ -212,16 +219,15 @@ final class Promises {
         lacks.add(trial.why());
       }
     }
-    run.notTested().stream()
-        .filter(it -> it.name().equals("fault " + name))
-        .forEach(it -> lacks.add(it.value()));
+    Untested.FAULT.why(name, run.notTested()).ifPresent(lacks::add);
     String why = lacks.isEmpty() ? "no such fault counted" : lacks.get(0);
     return cellOf(promise, name, Trial.none(why), longestMillis(name));
   }
 
   private static Cell cellOf(Promise promise, String fault, Trial trial, @Nullable Long millis) {
     String result = trial.evidence() == null ? Cell.NOT_TESTED : Cell.HELD;
-    return new Cell(promise.title(), fault, result, trial.why(), trial.evidence(), millis);
+    return new Cell(
+        promise.title(), fault, result, trial.why(), trial.evidence(), millis, trial.lock());
   }
 
   /** The faults of a kind that count, the longest first. */
@@ -252,7 +258,7 @@ final class Promises {
       if (!whys.isEmpty()
           && whys.size() == faults.size()
           && breaches.stream().noneMatch(it -> faultsOf(it.finding()).contains(name))) {
-        untested.add(new Fact("fault " + name, whys.get(0)));
+        untested.add(Untested.FAULT.of(name, whys.get(0)));
       }
     }
     return untested;

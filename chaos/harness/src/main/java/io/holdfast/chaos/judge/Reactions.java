@@ -7,7 +7,6 @@ import io.holdfast.chaos.report.RunRecord.Detection;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.report.RunRecord.LeaderChange;
 import io.holdfast.chaos.report.ShapeCounts;
-import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Mark;
 import io.holdfast.pages.Html;
 import java.util.ArrayList;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the rule that a partition or pause tests a replicated service only if the service had to
@@ -25,19 +25,30 @@ import java.util.stream.Stream;
 final class Reactions {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  private final History history;
-  private final RunRecord run;
+  private final List<Mark> marks;
+  private final List<Fault> faults;
+  private final List<LeaderChange> leaders;
+  private final @Nullable Detection detection;
   private final Optional<Long> failoverMillis;
 
-  Reactions(History history, RunRecord run) {
-    this.history = history;
-    this.run = run;
+  /**
+   * @param marks of the history; only scenes need them
+   */
+  Reactions(
+      List<Mark> marks,
+      List<Fault> faults,
+      List<LeaderChange> leaders,
+      @Nullable Detection detection) {
+    this.marks = marks;
+    this.faults = faults;
+    this.leaders = leaders;
+    this.detection = detection;
     this.failoverMillis =
-        Optional.ofNullable(run.setup().detection())
+        Optional.ofNullable(detection)
             .map(Detection::failsOverAfterMillis)
             .or(
                 () ->
-                    run.faults().stream()
+                    faults.stream()
                         .filter(Reactions::isSilent)
                         .flatMap(this::failoversMillis)
                         .max(Comparator.naturalOrder()));
@@ -45,16 +56,12 @@ final class Reactions {
 
   /** Why the service may not have noticed this fault; empty if the fault tests it. */
   Optional<String> unnoticedWhy(Fault fault) {
-    Detection detection = run.setup().detection();
-    if (detection == null
-        || detection.independent()
-        || !isSilent(fault)
-        || failoversMillis(fault).findAny().isPresent()) {
+    if (detection == null || detection.independent() || !isSilent(fault) || causedFailover(fault)) {
       return Optional.empty();
     }
     if (failoverMillis.isEmpty()) {
       return Optional.of(
-          "no failover was observed, so the service may not have noticed it; state the service's timeout as 'failsOverAfter'");
+          "no failover was observed, so the service may not have noticed it; state the service's timeout as 'failsOverAfter', or that it never fails over as \"elections\": false");
     }
     if (lengthMillis(fault) >= Outlasting.leastMillis(failoverMillis.get())) {
       return Optional.empty();
@@ -66,6 +73,10 @@ final class Reactions {
     return Optional.of(
         "it was not a quarter longer than the %s that the service takes to fail over; %s"
             .formatted(Html.seconds(failoverMillis.get()), advice));
+  }
+
+  boolean causedFailover(Fault fault) {
+    return failoversMillis(fault).findAny().isPresent();
   }
 
   /** For how long it was in place without a break. */
@@ -86,7 +97,7 @@ final class Reactions {
     }
     List<Span> spans = new ArrayList<>();
     long from = -1;
-    for (Mark mark : history.marks()) {
+    for (Mark mark : marks) {
       long millis = mark.timeNanos() / NANOS_PER_MILLI;
       if (mark.function().equals(fault.nemesis() + "-start")) {
         from = millis;
@@ -106,13 +117,11 @@ final class Reactions {
     }
     return injections(fault).stream()
         .flatMap(it -> untilSuccessor(it).stream())
-        .filter(
-            time -> run.faults().stream().noneMatch(it -> !isSilent(it) && span(it).overlaps(time)))
+        .filter(time -> faults.stream().noneMatch(it -> !isSilent(it) && span(it).overlaps(time)))
         .map(Span::millis);
   }
 
   private Optional<Span> untilSuccessor(Span injection) {
-    List<LeaderChange> leaders = run.outcome().leaderChanges();
     return IntStream.range(1, leaders.size())
         .filter(at -> leaders.get(at).peer() != leaders.get(at - 1).peer())
         .mapToObj(at -> leaders.get(at).atMillis())

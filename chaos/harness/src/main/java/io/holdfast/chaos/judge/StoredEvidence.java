@@ -1,6 +1,7 @@
 package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.report.RunRecord.Judged;
+import io.holdfast.checker.verdict.Conclusion;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.function.Predicate;
@@ -30,6 +31,9 @@ final class StoredEvidence {
           it -> it.workload().equals(earlier.workload()) && it.rule().equals(earlier.rule());
       boolean isRepeated =
           verdicts.stream().anyMatch(it -> it.workload().equals(earlier.workload()))
+              && verdicts.stream()
+                  .filter(isSameCheck)
+                  .noneMatch(it -> it.verdict() == Conclusion.UNKNOWN)
               && !isIncomplete(run, earlier);
       if (isInvalid(earlier)
           && !isRepeated
@@ -47,6 +51,6 @@ final class StoredEvidence {
   }
 
   private static boolean isInvalid(Judged verdict) {
-    return verdict.conclusion().equals("invalid");
+    return verdict.verdict() == Conclusion.INVALID;
   }
 }

@@ -120,18 +120,9 @@ final class StuckLocks {
             .filter(it -> !it.isProved())
             .limit(FINDINGS_MAX)
             .map(it -> it.finding().text());
+    List<String> sentences = Stream.concat(found, slow).toList();
     return Optional.of(
-        new Judged(
-            NAME,
-            RULE,
-            true,
-            stuck.isEmpty() ? "valid" : "invalid",
-            history.size(),
-            "history.jsonl",
-            null,
-            Stream.concat(found, slow).toList(),
-            List.of(),
-            stuck));
+        Check.verdict(NAME, RULE, history.size(), "history.jsonl", stuck, sentences));
   }
 
   private static String summary(List<Span> calm) {

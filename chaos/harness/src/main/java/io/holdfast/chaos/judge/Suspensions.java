@@ -7,6 +7,7 @@ import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.chaos.report.RunRecord.Violation;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.pages.Html;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ public final class Suspensions {
 
   /** Why the violations of an invalid run prove nothing; empty if any of them counts. */
   Optional<String> doubt(RunRecord run, List<Judged> verdicts) {
-    var invalid = verdicts.stream().filter(it -> it.conclusion().equals("invalid")).toList();
+    var invalid = verdicts.stream().filter(it -> it.verdict() == Conclusion.INVALID).toList();
     if (all.isEmpty()
         || hasConflict
         || !run.findings().stream().allMatch(this::explains)

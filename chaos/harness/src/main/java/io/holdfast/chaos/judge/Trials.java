@@ -61,10 +61,11 @@ final class Trials {
   /**
    * @param why what was tried, or why nothing was
    * @param evidence the file with the checked operations; null if nothing was tried
+   * @param lock their key in that file
    */
-  record Trial(String why, @Nullable String evidence) {
+  record Trial(String why, @Nullable String evidence, @Nullable String lock) {
     static Trial none(String why) {
-      return new Trial(why, null);
+      return new Trial(why, null, null);
     }
   }
 
@@ -327,7 +328,9 @@ final class Trials {
         .map(
             it ->
                 new Trial(
-                    what.replace("%s", key), Objects.requireNonNullElse(it.page(), it.history())))
+                    what.replace("%s", key),
+                    Objects.requireNonNullElse(it.page(), it.history()),
+                    key))
         .orElse(Trial.none("its lock has another violation, or its check did not finish"));
   }
 

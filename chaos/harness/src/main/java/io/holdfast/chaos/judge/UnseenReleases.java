@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.workload.Caller;
 import io.holdfast.checker.history.History;
-import io.holdfast.checker.input.HistoryReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * A client can release the grant of an unanswered acquire before the harness learns that the
@@ -58,6 +56,6 @@ final class UnseenReleases {
     }
     lines.removeIf(String::isEmpty);
     Files.write(file, lines);
-    return HistoryReader.read(file, Optional.empty()).history();
+    return HistoryPart.read(file);
   }
 }

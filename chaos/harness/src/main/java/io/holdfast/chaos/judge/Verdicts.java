@@ -1,5 +1,6 @@
 package io.holdfast.chaos.judge;
 
+import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.chaos.report.TwoHolders;
@@ -7,7 +8,6 @@ import io.holdfast.checker.verdict.Conclusion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** Combines single verdicts into one. */
@@ -26,11 +26,11 @@ final class Verdicts {
     Conclusion conclusion = draft.problems().isEmpty() ? Conclusion.VALID : Conclusion.INVALID;
     List<String> reasons = new ArrayList<>();
     // What a run lacks after an early stop follows from that stop.
-    Optional<String> stopped = draft.fact(RunRecord.STOPPED);
+    Optional<String> stopped = RunFact.STOPPED.in(draft);
     for (Judged verdict :
         judged.stream().sorted(Comparator.comparing(it -> !TwoHolders.areIn(it))).toList()) {
-      conclusion = conclusion.and(conclusion(verdict));
-      if (stopped.isEmpty() || conclusion(verdict) == Conclusion.INVALID) {
+      conclusion = conclusion.and(verdict.verdict());
+      if (stopped.isEmpty() || verdict.verdict() == Conclusion.INVALID) {
         reason(verdict).ifPresent(reasons::add);
       }
     }
@@ -45,18 +45,14 @@ final class Verdicts {
     return draft.concluded(conclusion.word(), reasons, judged);
   }
 
-  private static Conclusion conclusion(Judged verdict) {
-    return Conclusion.valueOf(verdict.conclusion().toUpperCase(Locale.ROOT));
-  }
-
   /** Why this verdict makes the run not valid; empty if it does not. */
   private static Optional<String> reason(Judged verdict) {
-    if (conclusion(verdict) == Conclusion.VALID) {
+    if (verdict.verdict() == Conclusion.VALID) {
       return Optional.empty();
     }
     String first = verdict.sentences().isEmpty() ? "" : ": " + verdict.sentences().get(0);
     String known =
-        verdict.mustHold() || conclusion(verdict) != Conclusion.INVALID
+        verdict.mustHold() || verdict.verdict() != Conclusion.INVALID
             ? ""
             : " This is expected: the workload does not check the fencing token.";
     return Optional.of(

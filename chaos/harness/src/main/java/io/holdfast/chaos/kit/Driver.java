@@ -31,20 +31,16 @@ public final class Driver {
     @Nullable AutoCloseable tryLock(String name, Hold hold) throws Exception;
   }
 
-  /** A further kind of call that the harness may make. */
+  /** Selects further kinds of call. */
   public enum Option {
     /** {@code tryLock} lets the library wait for {@link Hold#waitMillis()}. */
-    WAIT("wait"),
+    WAIT,
     /** The thread may be interrupted before or inside {@code tryLock}. */
-    CANCEL("cancel"),
-    /** One thread may hold dozens of locks. */
-    MANY_LOCKS("manyLocks");
-
-    final String feature;
-
-    Option(String feature) {
-      this.feature = feature;
-    }
+    CANCEL,
+    /** One thread may hold dozens of locks, also under the promise {@code connections}. */
+    MANY_LOCKS,
+    /** No thread holds more than one lock. By default one may, except under that promise. */
+    NO_MANY_LOCKS
   }
 
   /** The call had no effect and never will. */
@@ -67,8 +63,11 @@ public final class Driver {
     serve(name, library, new Option[0]);
   }
 
-  /** The same for a driver that opts in to further kinds of call. */
+  /** The same with options. */
   public static void serve(String name, Library library, Option... options) throws IOException {
+    if (List.of(options).containsAll(List.of(Option.MANY_LOCKS, Option.NO_MANY_LOCKS))) {
+      throw new IllegalArgumentException("pass either MANY_LOCKS or NO_MANY_LOCKS, not both");
+    }
     PrintStream responses = System.out;
     System.setOut(System.err);
     new Loop(name, library, List.of(options), responses).serve(System.in);

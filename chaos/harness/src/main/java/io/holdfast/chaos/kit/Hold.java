@@ -59,6 +59,10 @@ public final class Hold {
     lost.complete(true);
   }
 
+  boolean renews() {
+    return renew != null;
+  }
+
   long validMillis() {
     if (lost.isDone()) {
       return 0;

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,10 +65,7 @@ final class Loop {
 
   private void handle(long id, Json request) {
     switch (request.text("op")) {
-      case "hello" ->
-          respond(
-              id,
-              Map.of("name", name, "features", options.stream().map(it -> it.feature).toList()));
+      case "hello" -> respond(id, Map.of("name", name, "features", features()));
       case "open" -> {
         int timeoutMillis = Math.toIntExact(request.number("requestTimeoutMillis"));
         clients.put(
@@ -108,6 +106,20 @@ final class Loop {
       case "close" -> close(id, request.text("client"));
       default -> fail(id, "unsupported", true, request.text("op"));
     }
+  }
+
+  private List<String> features() {
+    List<String> features = new ArrayList<>();
+    if (options.contains(Option.WAIT)) {
+      features.add("wait");
+    }
+    if (options.contains(Option.CANCEL)) {
+      features.add("cancel");
+    }
+    if (!options.contains(Option.NO_MANY_LOCKS)) {
+      features.add(options.contains(Option.MANY_LOCKS) ? "manyLocks" : "sharedThread");
+    }
+    return features;
   }
 
   private Worker workerFor(Client client, Json request) {
@@ -203,6 +215,7 @@ final class Loop {
     Hold hold = lease.hold();
     Map<String, Object> grant =
         new HashMap<>(Map.of("result", "granted", "remainingMillis", hold.validMillis()));
+    grant.put("renews", hold.renews());
     if (hold.token != null) {
       grant.put("token", hold.token);
     }

@@ -42,6 +42,11 @@ record ElectionNemesis() implements Nemesis {
   }
 
   @Override
+  public boolean canAffect(ClusterUnderTest cluster) {
+    return cluster.peers().size() >= 3;
+  }
+
+  @Override
   public boolean mayEndServers() {
     return false;
   }

@@ -35,6 +35,14 @@ public interface Nemesis {
   }
 
   /**
+   * False if it is unsupported because this cluster has nothing that it could hit, as with a
+   * partition of one peer. A run that names any other unsupported fault is unknown.
+   */
+  default boolean canAffect(ClusterUnderTest cluster) {
+    return true;
+  }
+
+  /**
    * Why it ends every hold by design, as a restore from a backup does; empty if holds must survive
    * it. The hold around such a fault gets the workloads' TTL instead of a long one.
    */

@@ -32,6 +32,12 @@ record PartitionNemesis(String name, String description, boolean bothWays) imple
   }
 
   @Override
+  public boolean canAffect(ClusterUnderTest cluster) {
+    return cluster.peers().size() > 1
+        && (cluster.links().unsupportedWhy().isPresent() || !PeerTraffic.isAbsent(cluster.links()));
+  }
+
+  @Override
   public Scope scope() {
     return Scope.LINKS;
   }

@@ -45,6 +45,9 @@ public record RunSettings(
   /** The default time from fault to fault. */
   public static final Duration EVERY = Duration.ofSeconds(10);
 
+  /** The option of a run whose faults the user has not chosen one by one. */
+  public static final String SKIP_UNSUPPORTED = "--skip-unsupported";
+
   /** Copies the lists. */
   public RunSettings {
     workloads = List.copyOf(workloads);
@@ -55,6 +58,11 @@ public record RunSettings(
   /** Whether the peers run on machines that belong to the user. */
   public boolean isOnHosts() {
     return on.equals(HostTestbed.ON);
+  }
+
+  /** Whether the run can be valid without the faults that this machine cannot inject. */
+  public boolean skipsUnsupportedFaults() {
+    return options.containsKey(SKIP_UNSUPPORTED);
   }
 
   /** Whether the run starts a cluster of its own. */

@@ -2,6 +2,7 @@ package io.holdfast.chaos.plan;
 
 import io.holdfast.chaos.plan.FaultPlan.Planned;
 import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.checker.verdict.Conclusion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -75,14 +76,14 @@ public final class Shrinker {
 
   /** Whether a run is invalid for a reason that the original run had too. */
   public static boolean failsAlike(RunRecord original, RunRecord run) {
-    return run.conclusion().equals("invalid")
+    return run.verdict() == Conclusion.INVALID
         && !Collections.disjoint(broken(original), broken(run));
   }
 
   private static Set<String> broken(RunRecord record) {
     return Stream.concat(
             record.judged().stream()
-                .filter(it -> it.conclusion().equals("invalid"))
+                .filter(it -> it.verdict() == Conclusion.INVALID)
                 .map(it -> it.workload() + " " + it.rule()),
             record.findings().stream().map(RunRecord.Finding::check))
         .collect(Collectors.toSet());

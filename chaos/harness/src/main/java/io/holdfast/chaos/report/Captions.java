@@ -1,6 +1,5 @@
 package io.holdfast.chaos.report;
 
-import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -76,11 +75,9 @@ public final class Captions {
    * A fault may meet its hold, and yet be too short for the service to notice. Scenes stand alone.
    */
   static Optional<String> untestedWhy(RunRecord record, RunRecord.Fault fault) {
-    return record.notTested().stream()
-        .filter(it -> it.name().equals("fault " + fault.nemesis()))
-        .filter(it -> !ShapeCounts.SCENES.equals(fault.shape()))
-        .map(Fact::value)
-        .findFirst();
+    return Untested.FAULT
+        .why(fault.nemesis(), record.notTested())
+        .filter(why -> !ShapeCounts.SCENES.equals(fault.shape()));
   }
 
   static String started(RunRecord record) {
@@ -129,9 +126,13 @@ public final class Captions {
 
   /** The beginning of the first reason; empty for a valid run. */
   static String firstReason(RunRecord record) {
-    String reason = record.reasons().isEmpty() ? "" : record.reasons().get(0);
-    int end = reason.lastIndexOf(' ', REASON_CHARACTERS_MAX);
-    boolean isLong = reason.length() > REASON_CHARACTERS_MAX && end > 0;
-    return isLong ? reason.substring(0, end) + " ..." : reason;
+    return shortened(record.reasons().isEmpty() ? "" : record.reasons().get(0));
+  }
+
+  /** The beginning of a long text. */
+  static String shortened(String text) {
+    int end = text.lastIndexOf(' ', REASON_CHARACTERS_MAX);
+    boolean isLong = text.length() > REASON_CHARACTERS_MAX && end > 0;
+    return isLong ? text.substring(0, end) + " ..." : text;
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.chaos.report;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.pages.Html;
 import io.holdfast.pages.Html.Column;
 import java.io.IOException;
@@ -143,7 +144,7 @@ public final class IndexPage {
     Collections.reverse(newest);
     List<List<String>> rows = new ArrayList<>();
     for (int at = 0; at < newest.size(); at++) {
-      if (at < RECENT_MAX || !newest.get(at).record().conclusion().equals("valid")) {
+      if (at < RECENT_MAX || newest.get(at).record().verdict() != Conclusion.VALID) {
         rows.add(row(newest.get(at), link));
       }
     }

@@ -142,7 +142,7 @@ final class LockCalls {
     return switch (history.outcome(id)) {
       case OK ->
           !isGrant(id)
-              ? "ok"
+              ? result(id)
               : ttlMillis > 0
                   ? "granted, with a lease until " + RunPage.precisely(beginMillis(id) + ttlMillis)
                   : "granted";
@@ -150,6 +150,11 @@ final class LockCalls {
           error == null ? "refused" : isRefusal(id) ? "gave up at its timeout" : "failed: " + error;
       case UNKNOWN -> error == null ? "unknown" : "unknown: " + error;
     };
+  }
+
+  private String result(int id) {
+    Object output = history.operation(id).output();
+    return output == null ? "ok" : "returned " + Captions.shortened(output.toString());
   }
 
   private boolean isRefusal(int id) {

@@ -3,6 +3,7 @@ package io.holdfast.chaos.report;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.driver.CallKind;
 import io.holdfast.chaos.history.UnplayedScene;
+import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.pages.Html;
 import io.holdfast.pages.JunitXml;
 import java.nio.file.Path;
@@ -117,7 +118,7 @@ public record Night(
     boolean isSkipped() {
       return record != null
           && record.appliesNoFault()
-          && record.conclusion().equals("unknown")
+          && record.verdict() == Conclusion.UNKNOWN
           && record.reasons().size() == 1;
     }
 
@@ -150,8 +151,8 @@ public record Night(
     Set<String> tested = new HashSet<>();
     for (RunRecord record : records(attempts)) {
       Set<String> own = new HashSet<>();
-      record.settings().faults().forEach(name -> own.add("fault " + name));
-      record.settings().workloads().forEach(name -> own.add("workload " + name));
+      record.settings().faults().forEach(name -> own.add(Untested.FAULT.key(name)));
+      record.settings().workloads().forEach(name -> own.add(Untested.WORKLOAD.key(name)));
       for (Fact fact : record.notTested()) {
         if (!isScene(fact)
             || records(attempts).stream().noneMatch(it -> playsScene(it, fact, record))) {
@@ -174,15 +175,15 @@ public record Night(
   }
 
   private static boolean isScene(Fact untested) {
-    return untested.name().startsWith(UnplayedScene.PREFIX);
+    return Untested.SCENE.includes(untested);
   }
 
   /** Whether a run had the scene that the other could not play, and played it. */
   private static boolean playsScene(RunRecord run, Fact scene, RunRecord other) {
-    if (run.fact(RunRecord.STOPPED).isPresent()) {
+    if (RunFact.STOPPED.in(run).isPresent()) {
       return false;
     }
-    if (scene.name().equals(UnplayedScene.PREFIX + UnplayedScene.RESUMED_LEADER)) {
+    if (scene.name().equals(Untested.SCENE.key(UnplayedScene.RESUMED_LEADER))) {
       return run.settings().faults().containsAll(other.settings().faults())
           && run.notTested().stream().noneMatch(it -> it.name().equals(scene.name()));
     }
@@ -200,7 +201,7 @@ public record Night(
 
   private static Optional<CallKind> callKindOf(Fact scene) {
     return Arrays.stream(CallKind.values())
-        .filter(it -> scene.name().equals(UnplayedScene.PREFIX + it.scene()))
+        .filter(it -> scene.name().equals(Untested.SCENE.key(it.scene())))
         .findFirst();
   }
 

@@ -4,6 +4,8 @@ import io.holdfast.chaos.report.IndexPage.Entry;
 import io.holdfast.chaos.report.RunRecord.Cell;
 import io.holdfast.pages.Html;
 import io.holdfast.pages.Html.Column;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,6 +32,20 @@ public final class PromiseTable {
 
   private static final String ABSENT =
       "This run has no table of promises, because an earlier version recorded it.";
+
+  private static final Map<String, String> MEANINGS =
+      Map.of(
+          "exclusion", "A lock has at most one holder.",
+          "tokens", "Each grant has a higher fencing token than all earlier ones of its lock.",
+          "leases",
+              "No other client gets a lock before its lease ends, and the lock is freed afterwards. A client may still lose its lease when a fault keeps it from renewing.",
+          "connections", "A hold ends with its connection, and its client notices that.",
+          "reads", "A read of the holder is never stale.",
+          "fairness", "Waiters are served in the order of their arrival.",
+          "shared", "A shared hold never overlaps an exclusive one.",
+          "semaphores", "No more permits are held than the limit allows.",
+          "periods", "A period that has succeeded is not granted again.",
+          "other checks", "Violations that belong to no promise, such as replicas that differ.");
 
   private PromiseTable() {}
 
@@ -92,8 +108,7 @@ public final class PromiseTable {
         record.promises().stream()
             .map(
                 it ->
-                    linked(
-                        it, it.evidence() == null ? null : it.evidence().replace(PAGE + "#", "#")))
+                    linked(it, it.evidence() == null ? null : target(it).replace(PAGE + "#", "#")))
             .toList();
     String rule = record.fact(RunRecord.COUNTING).orElse("");
     return section(
@@ -142,7 +157,7 @@ public final class PromiseTable {
       boolean kept = Files.exists(run.folder().report());
       String folder = link + run.folder().path().getFileName() + "/";
       for (Cell cell : run.record().promises()) {
-        String target = kept && cell.evidence() != null ? folder + cell.evidence() : null;
+        String target = kept && cell.evidence() != null ? folder + target(cell) : null;
         cells.merge(
             List.of(cell.promise(), cell.fault()), linked(cell, target), PromiseTable::stronger);
       }
@@ -164,6 +179,14 @@ public final class PromiseTable {
 
   private static long longestMillis(List<Cell> cells) {
     return cells.stream().mapToLong(PromiseTable::millis).max().orElse(-1);
+  }
+
+  /** The checker's page opens at the lock in its fragment, and then links back to the run. */
+  private static String target(Cell cell) {
+    String file = Objects.requireNonNull(cell.evidence());
+    return cell.lock() == null || !file.endsWith(".html")
+        ? file
+        : file + "#key=" + URLEncoder.encode(cell.lock(), StandardCharsets.UTF_8) + "&run";
   }
 
   private static Cell linked(Cell cell, @Nullable String target) {
@@ -206,7 +229,16 @@ public final class PromiseTable {
         Stream.concat(Stream.of("Fault"), promises.stream()).map(Column::nowrap).toList();
     String list =
         notes.stream().map(it -> Html.format("<li>%s</li>\n", it)).collect(Collectors.joining());
-    return Html.table(columns, rows) + (list.isEmpty() ? "" : "<ol>\n" + list + "</ol>\n");
+    return Html.table(columns, rows)
+        + (list.isEmpty() ? "" : "<ol>\n" + list + "</ol>\n")
+        + legend(promises);
+  }
+
+  private static String legend(List<String> promises) {
+    return promises.stream()
+        .filter(MEANINGS::containsKey)
+        .map(it -> Html.format("<dt>%s</dt><dd>%s</dd>\n", it, MEANINGS.get(it)))
+        .collect(Collectors.joining("", "<dl class=\"quiet\">\n", "</dl>\n"));
   }
 
   /**

@@ -1,7 +1,9 @@
 package io.holdfast.chaos.report;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.checker.verdict.Conclusion;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -243,8 +245,17 @@ public record RunRecord(
     return settings == null || settings.unsupported() == null
         ? List.of()
         : settings.unsupported().stream()
-            .map(it -> new Fact("fault " + it.name(), it.value()))
+            .map(it -> Untested.FAULT.of(it.name(), it.value()))
             .toList();
+  }
+
+  /** The conclusion as a value. */
+  public Conclusion verdict() {
+    return verdictOf(conclusion);
+  }
+
+  private static Conclusion verdictOf(String word) {
+    return Conclusion.valueOf(word.toUpperCase(Locale.ROOT));
   }
 
   /** The value of a fact, if the run recorded it. */
@@ -353,6 +364,7 @@ public record RunRecord(
    * @param evidence a link from the run's folder; null if it was not tested
    * @param longestFaultMillis the longest such fault, of those that the promise held across if it
    *     held; null if there was none, and in records of earlier versions
+   * @param lock the one whose operations show that it held, or null
    */
   public record Cell(
       String promise,
@@ -360,7 +372,8 @@ public record RunRecord(
       String result,
       String why,
       @Nullable String evidence,
-      @Nullable Long longestFaultMillis) {
+      @Nullable Long longestFaultMillis,
+      @Nullable String lock) {
     /** Stands for the times at which no fault was active. */
     public static final String NO_FAULT = "no fault";
 
@@ -373,6 +386,17 @@ public record RunRecord(
     /** Neither held nor broken. */
     public static final String NOT_TESTED = "not tested";
 
+    /** A cell without a lock. */
+    public Cell(
+        String promise,
+        String fault,
+        String result,
+        String why,
+        @Nullable String evidence,
+        @Nullable Long longestFaultMillis) {
+      this(promise, fault, result, why, evidence, longestFaultMillis, null);
+    }
+
     /** A cell without the length of a fault. */
     public Cell(
         String promise, String fault, String result, String why, @Nullable String evidence) {
@@ -382,9 +406,8 @@ public record RunRecord(
 
   /** A verdict as tables show it: a workload that did not count is not called valid. */
   public String shown(Judged verdict) {
-    String name = "workload " + verdict.workload();
-    boolean untested = notTested.stream().anyMatch(it -> it.name().equals(name));
-    return untested && !verdict.conclusion().equals("invalid")
+    boolean untested = Untested.WORKLOAD.why(verdict.workload(), notTested).isPresent();
+    return untested && verdict.verdict() != Conclusion.INVALID
         ? "not tested"
         : verdict.conclusion();
   }
@@ -471,6 +494,8 @@ public record RunRecord(
    * @param scenes whether its faults were meant to have scenes
    * @param noScenesWhy why none could be played, or null
    * @param detection null in a simulation and in records of earlier versions
+   * @param requiredFaults those that the run must test to be valid; none in a simulation and in
+   *     records of earlier versions
    */
   public record Setup(
       Map<String, String> options,
@@ -479,7 +504,25 @@ public record RunRecord(
       boolean leaseChecks,
       boolean scenes,
       @Nullable String noScenesWhy,
-      @Nullable Detection detection) {
+      @Nullable Detection detection,
+      List<String> requiredFaults) {
+    /** Completes the records of earlier versions. */
+    public Setup {
+      requiredFaults = requiredFaults == null ? List.of() : List.copyOf(requiredFaults);
+    }
+
+    /** Of a run that requires no particular fault. */
+    public Setup(
+        Map<String, String> options,
+        List<String> shapes,
+        boolean countingRule,
+        boolean leaseChecks,
+        boolean scenes,
+        @Nullable String noScenesWhy,
+        @Nullable Detection detection) {
+      this(options, shapes, countingRule, leaseChecks, scenes, noScenesWhy, detection, List.of());
+    }
+
     /** Of a run whose cells do not depend on the failure detection. */
     public Setup(
         Map<String, String> options,
@@ -495,7 +538,8 @@ public record RunRecord(
   /**
    * What is known of how the peers detect each other's failures.
    *
-   * @param independent whether there is one peer, or the peers never talk to each other
+   * @param independent whether there is one peer, the peers never talk to each other, or none ever
+   *     takes over
    * @param failsOverAfterMillis as the system states it, or null
    */
   public record Detection(boolean independent, @Nullable Long failsOverAfterMillis) {}
@@ -747,6 +791,11 @@ public record RunRecord(
     public Judged {
       violations = violations == null ? List.of() : List.copyOf(violations);
       findings = findings == null ? List.of() : List.copyOf(findings);
+    }
+
+    /** The conclusion as a value. */
+    public Conclusion verdict() {
+      return verdictOf(conclusion);
     }
 
     /** A verdict of the checker. */

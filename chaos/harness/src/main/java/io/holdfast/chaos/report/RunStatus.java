@@ -1,6 +1,7 @@
 package io.holdfast.chaos.report;
 
 import io.holdfast.chaos.report.RunRecord.Judged;
+import io.holdfast.checker.verdict.Conclusion;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,7 +21,7 @@ public record RunStatus(String conclusion, String label, String style, String ex
     if (bug.isPresent()) {
       return planted(record, "planted bug " + bug.get());
     }
-    if (word.equals("invalid") && onlyExpectedFailures(record)) {
+    if (record.verdict() == Conclusion.INVALID && onlyExpectedFailures(record)) {
       return new RunStatus(
           word,
           "invalid as expected",
@@ -28,7 +29,8 @@ public record RunStatus(String conclusion, String label, String style, String ex
           "The workload ignores the fencing token on purpose, and the check detected the"
               + " resulting lost update.");
     }
-    if (word.equals("valid") && record.judged().stream().anyMatch(it -> !it.mustHold())) {
+    if (record.verdict() == Conclusion.VALID
+        && record.judged().stream().anyMatch(it -> !it.mustHold())) {
       return new RunStatus(
           word,
           "valid: expected anomaly not observed",
@@ -44,7 +46,7 @@ public record RunStatus(String conclusion, String label, String style, String ex
     boolean caught =
         !record.problems().isEmpty()
             || record.judged().stream()
-                .anyMatch(it -> it.mustHold() && it.conclusion().equals("invalid"));
+                .anyMatch(it -> it.mustHold() && it.verdict() == Conclusion.INVALID);
     if (caught) {
       return new RunStatus(
           word, word + ": " + bug + " caught", "expected", planted + "The checks detected it.");
@@ -59,11 +61,11 @@ public record RunStatus(String conclusion, String label, String style, String ex
   private static boolean onlyExpectedFailures(RunRecord record) {
     List<Judged> judged = record.judged();
     long expected =
-        judged.stream().filter(it -> !it.mustHold() && it.conclusion().equals("invalid")).count();
+        judged.stream().filter(it -> !it.mustHold() && it.verdict() == Conclusion.INVALID).count();
     // Each of them is one reason.
     return expected > 0
         && record.reasons().size() <= expected
-        && judged.stream().allMatch(it -> !it.mustHold() || it.conclusion().equals("valid"));
+        && judged.stream().allMatch(it -> !it.mustHold() || it.verdict() == Conclusion.VALID);
   }
 
   /** 0 for valid, 1 for invalid, 3 for unknown. */

@@ -38,6 +38,7 @@ public final class Attack {
   private int peers;
   private List<String> workloads;
   private List<String> faults = List.of("kill", "pause", "partition");
+  private boolean namesFaults;
   private Duration timeLimit = Duration.ofSeconds(60);
   private Duration every = RunSettings.EVERY;
   private Schedule.Drawn schedule = new Schedule.Drawn(1);
@@ -52,13 +53,12 @@ public final class Attack {
     this.testbed = new ContainerTestbed(system);
     if (!system.testbeds().isEmpty() && system.testbeds().get(0) instanceof HostTestbed hosts) {
       this.testbed = hosts;
-      this.faults = List.of();
     }
   }
 
   /**
    * An attack with the defaults of {@code holdfast chaos run --on containers}. A descriptor of
-   * existing machines is attacked there, and has no default faults.
+   * existing machines is attacked there, and needs a call of {@link #faults}.
    */
   public static Attack on(SystemUnderTest system) {
     return new Attack(system);
@@ -85,6 +85,7 @@ public final class Attack {
   /** The faults by name; may be empty. Default: {@code kill}, {@code pause}, {@code partition}. */
   public Attack faults(String... faults) {
     this.faults = List.of(faults);
+    namesFaults = true;
     return this;
   }
 
@@ -150,10 +151,14 @@ public final class Attack {
    *
    * @param folder for this run; created if it is missing
    * @throws IllegalArgumentException if a workload or fault is unknown or not supported by the
-   *     driver
+   *     driver, or if a run on existing machines names no faults
    * @throws IOException if the cluster cannot be started or the folder cannot be written
    */
   public RunRecord run(Path folder) throws IOException, InterruptedException {
+    if (isOnHosts() && !namesFaults) {
+      throw new IllegalArgumentException(
+          "existing machines have no default faults; name them with faults(\"kill\", ...), or call faults() for none");
+    }
     Testbed chosen = testbed instanceof HostTestbed hosts ? hosts.making(faults) : testbed;
     if (!system.needsClientProcesses() && !isOnHosts()) {
       return run(folder, chosen, system.driver());

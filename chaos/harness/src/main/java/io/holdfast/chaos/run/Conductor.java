@@ -12,6 +12,7 @@ import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.plan.Schedule;
 import io.holdfast.chaos.report.Captions;
+import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.workload.Problems;
@@ -37,7 +38,8 @@ public record Conductor(
 
   /** Why a run stopped early, unless that was for a violation of the service. */
   public static Optional<String> brokeDownWhy(RunRecord run) {
-    return run.fact(RunRecord.STOPPED)
+    return RunFact.STOPPED
+        .in(run)
         .filter(why -> run.findings().stream().noneMatch(it -> it.check().equals(Recovery.CHECK)));
   }
 

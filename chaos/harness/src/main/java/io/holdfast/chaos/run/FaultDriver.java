@@ -8,6 +8,7 @@ import io.holdfast.chaos.hold.Holds;
 import io.holdfast.chaos.hold.Scene;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Reservations;
+import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.plan.Draft;
 import io.holdfast.chaos.plan.FaultPlan;
 import io.holdfast.chaos.plan.FaultPlan.Planned;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -62,6 +64,8 @@ final class FaultDriver implements AutoCloseable {
   private ToLongFunction<Planned> rounds = planned -> 0;
   private boolean awaitsOverdueLocks;
   private long limitMillis = Long.MAX_VALUE;
+  private RunBudget budget = RunBudget.UNLIMITED;
+  private int laneCount;
   private Supplier<Optional<Scene>> scenes = Optional::empty;
   private Optional<Rejoining> rejoining = Optional.empty();
 
@@ -104,12 +108,12 @@ final class FaultDriver implements AutoCloseable {
         dropped.get() == 0
             ? ""
             : "; " + dropped + " planned faults were dropped because their lane was late";
-    return threads.size() < 2
+    return laneCount < 2
         ? Optional.empty()
         : Optional.of(
             new Fact(
                 "overlap",
-                threads.size()
+                laneCount
                     + " lanes; at most "
                     + stage.active().peak()
                     + " faults were active at once"
@@ -140,6 +144,13 @@ final class FaultDriver implements AutoCloseable {
   }
 
   /**
+   * Leaves out the faults of a drawn plan for which it has no time. Call it before {@link #start}.
+   */
+  void keepTo(RunBudget runBudget) {
+    budget = runBudget;
+  }
+
+  /**
    * Waits for the peers before and after each fault that outlasts. Call it before {@link #start}.
    */
   void allowFor(Rejoining peers) {
@@ -152,8 +163,21 @@ final class FaultDriver implements AutoCloseable {
     }
   }
 
-  private boolean isTooLate(Planned planned) {
-    return rounds.applyAsLong(planned) > round.get() && stage.nowMillis().getAsLong() > limitMillis;
+  private boolean isTooLate(Planned planned, BooleanSupplier isOutOfTime) {
+    return isOutOfTime.getAsBoolean()
+        || (rounds.applyAsLong(planned) > round.get() && isPast(limitMillis));
+  }
+
+  private boolean isPast(long millis) {
+    return stage.nowMillis().getAsLong() > millis;
+  }
+
+  /** The first fault of a kind may extend the run, and a replay leaves out none. */
+  private BooleanSupplier deadlineOf(List<Planned> series, Shared shared) {
+    boolean isNeeded =
+        series.stream().anyMatch(it -> it.outlasts() || !shared.begun().contains(it.nemesis()));
+    long endMillis = isNeeded ? budget.extensionsEndMillis() : budget.faultsEndMillis();
+    return () -> shared.drawn() && isPast(endMillis);
   }
 
   /** The planned faults that the time limit has left out. */
@@ -164,8 +188,7 @@ final class FaultDriver implements AutoCloseable {
   /**
    * Starts the lanes.
    *
-   * @param drawn whether one of several lanes may drop a fault whose planned time has passed, if
-   *     the run has had one of that kind
+   * @param drawn whether the run may leave out faults that are late
    */
   void start(FaultPlan plan, List<Nemesis> nemeses, boolean drawn) {
     Map<String, Nemesis> byName =
@@ -177,11 +200,28 @@ final class FaultDriver implements AutoCloseable {
             new Reservations(stage.cluster().peers(), lanes.size() > 1),
             ConcurrentHashMap.newKeySet(),
             lanes.size() > 1,
-            drawn && lanes.size() > 1);
+            drawn);
+    laneCount = lanes.size();
     stage.gate().startSchedule();
     for (List<Planned> lane : lanes) {
       threads.add(Daemons.start("chaos-faults-" + threads.size(), () -> runLane(lane, shared)));
     }
+  }
+
+  /** Starts one more fault, at the leader. Call it when the lanes are {@linkplain #isDone done}. */
+  Planned extend(Nemesis nemesis, long lastsMillis, long seed) {
+    long at = scheduleMillis();
+    Planned planned =
+        new Planned(nemesis.name(), at, lastsMillis, seed + at, 0, Shape.LONG, false, false, true);
+    Shared shared =
+        new Shared(
+            Map.of(nemesis.name(), nemesis),
+            new Reservations(stage.cluster().peers(), false),
+            ConcurrentHashMap.newKeySet(),
+            false,
+            true);
+    threads.add(Daemons.start("chaos-extension", () -> runLane(List.of(planned), shared)));
+    return planned;
   }
 
   private record Shared(
@@ -189,7 +229,7 @@ final class FaultDriver implements AutoCloseable {
       Reservations reservations,
       Set<String> begun,
       boolean overlapping,
-      boolean mayDrop) {}
+      boolean drawn) {}
 
   /** The time since {@link #start}, without the time in which faults waited for their holds. */
   private long scheduleMillis() {
@@ -219,11 +259,13 @@ final class FaultDriver implements AutoCloseable {
     try {
       for (List<Planned> series : FaultPlan.series(lane)) {
         Planned planned = series.get(0);
+        BooleanSupplier isOutOfTime = deadlineOf(series, shared);
         while (!stage.halted().get()
-            && !isTooLate(planned)
-            && !(planned.outlasts() && !omitted.isEmpty())
+            && !isTooLate(planned, isOutOfTime)
+            && !((planned.outlasts() && !omitted.isEmpty())
+                || (shared.drawn() && isPast(budget.faultsEndMillis())))
             && scheduleMillis() < planned.atMillis()) {
-          TimeUnit.MILLISECONDS.sleep(planned.atMillis() - scheduleMillis());
+          TimeUnit.MILLISECONDS.sleep(Math.min(POLL_MILLIS, planned.atMillis() - scheduleMillis()));
         }
         while (!stage.halted().get() && stage.active().isAnyOverdue(scheduleMillis())) {
           TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -231,18 +273,18 @@ final class FaultDriver implements AutoCloseable {
         if (stage.halted().get()) {
           return;
         }
-        if (isTooLate(planned)) {
+        if (isTooLate(planned, isOutOfTime)) {
           omitted.addAll(series);
           continue;
         }
         boolean first = shared.begun().add(planned.nemesis());
         boolean missed = scheduleMillis() > planned.atMillis() + planned.lastsMillis();
-        if (missed && !first && !planned.outlasts() && shared.mayDrop()) {
+        if (missed && !first && !planned.outlasts() && shared.drawn() && shared.overlapping()) {
           // Catching up would leave the peers no time to recover.
           dropped.addAndGet(series.size());
         } else {
           awaitRejoining(planned);
-          runSeries(series, shared);
+          runSeries(series, shared, isOutOfTime);
           awaitRejoining(planned);
         }
       }
@@ -252,15 +294,16 @@ final class FaultDriver implements AutoCloseable {
   }
 
   /** A fault and those that follow it. To their hold they are one fault. */
-  private void runSeries(List<Planned> series, Shared shared) throws InterruptedException {
+  private void runSeries(List<Planned> series, Shared shared, BooleanSupplier isOutOfTime)
+      throws InterruptedException {
     // A plan without shapes keeps to its times, whether it is drawn or replayed.
     if (series.get(0).shape() != null && !shared.overlapping()) {
-      stage.gate().awaitRecovery(stage.halted()::get);
+      stage.gate().awaitRecovery(() -> stage.halted().get() || isOutOfTime.getAsBoolean());
       if (awaitsOverdueLocks) {
-        stage.gate().awaitLocks(stage.halted()::get);
+        stage.gate().awaitLocks(() -> stage.halted().get() || isPast(budget.locksEndMillis()));
       }
     }
-    if (isTooLate(series.get(0))) {
+    if (isTooLate(series.get(0), isOutOfTime)) {
       omitted.addAll(series);
       return;
     }
@@ -277,7 +320,7 @@ final class FaultDriver implements AutoCloseable {
           TimeUnit.MILLISECONDS.sleep(planned.atMillis() - last.planned().endMillis());
         }
         Nemesis nemesis = Objects.requireNonNull(shared.nemeses().get(planned.nemesis()));
-        last = new TrafficEpisode(stage, nemesis, planned, last, scene);
+        last = new TrafficEpisode(stage, nemesis, planned, last, scene, isOutOfTime);
         last.run(shared.reservations(), shared.overlapping());
       }
     } finally {

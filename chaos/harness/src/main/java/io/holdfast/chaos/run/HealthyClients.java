@@ -21,6 +21,7 @@ import io.holdfast.chaos.workload.Environment;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Clients that no workload pauses or crashes, and whose locks nobody else wants. Some hold a lease
  * throughout the run, and one keeps trying for a free lock. {@code Failovers} judges what they saw.
  *
- * <p>The shortest TTL that the system's promise covers is among theirs, because a default fault
- * does not outlast a much longer one. For the workloads' loop.
+ * <p>The system's promise covers all their TTLs. The shortest that it covers is among them, because
+ * a default fault does not outlast a much longer one. For the workloads' loop.
  */
 final class HealthyClients {
   static final String NAME = FailoverTable.CHECK;
@@ -63,7 +64,8 @@ final class HealthyClients {
   void start() {
     Duration least = promise.map(FailoverPromise::leastTtl).orElse(load.sessionTtl());
     if (environment.capabilities().contains(Capability.LEASES)) {
-      for (Duration ttl : List.of(least, least, load.sessionTtl())) {
+      Duration longer = Collections.max(List.of(least, load.sessionTtl()));
+      for (Duration ttl : List.of(least, least, longer)) {
         Holder holder = new Holder(ttl, open(ttl));
         // Their keep-alives fall at different times, so that one is nearly due when a fault begins.
         after(ttl.toMillis() / 6 * holders.size(), holder::acquire);

@@ -89,6 +89,11 @@ record LoopDriver(LockDriver driver, Executor loop) implements LockDriver, CallC
     }
 
     @Override
+    public boolean renews() {
+      return hold.renews();
+    }
+
+    @Override
     public CompletableFuture<Void> release() {
       return onLoop(hold.release(), loop);
     }

@@ -8,8 +8,10 @@ import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.hold.FaultHolds;
 import io.holdfast.chaos.hold.HoldKind;
+import io.holdfast.chaos.hold.HoldTrials;
 import io.holdfast.chaos.judge.Counting;
 import io.holdfast.chaos.judge.Course;
+import io.holdfast.chaos.judge.Extensions;
 import io.holdfast.chaos.judge.Suspensions;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Scope;
@@ -23,11 +25,13 @@ import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.plan.Schedule;
 import io.holdfast.chaos.plan.ShapedPlan;
 import io.holdfast.chaos.report.Captions;
+import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.ShapeCounts;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.system.SystemUnderTest.FailoverPromise;
+import io.holdfast.chaos.workload.Leases;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Problems.Problem;
 import io.holdfast.chaos.workload.Workload;
@@ -43,9 +47,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The phases of a run on a cluster that has started. For one thread. */
@@ -54,6 +60,9 @@ final class Phases {
   private static final long WARM_UP_NOTICE_MILLIS = 10_000;
   private static final long RECOVERY_MILLIS_MIN = 120_000;
   private static final long SETTLE_MILLIS = 3_000;
+
+  /** No verdict depends on the close of the healthy clients. */
+  private static final long CLOSE_MILLIS_MAX = 10_000;
 
   private final RunSettings settings;
   private final Schedule schedule;
@@ -64,18 +73,25 @@ final class Phases {
   private final RunFolder folder;
   private final Problems problems;
   private final FaultHolds holds;
+  private final HoldTrials trials;
   private final RunningWorkloads workloads;
   private final Recovery recovery;
   private final FaultDriver driver;
   private final SceneDirector scenes;
   private final List<Nemesis> usable = new ArrayList<>();
   private final List<Fact> unsupported = new ArrayList<>();
+  private final List<String> requiredFaults = new ArrayList<>();
   private final List<Fact> facts = new ArrayList<>();
   private @Nullable HealthyClients healthy;
   private long healMillis = Long.MAX_VALUE;
   private String digest = "not compared";
   private boolean isIndependent;
   private volatile boolean hasEnded;
+
+  /** When the run gives up, and what it is waiting for now. */
+  private volatile long endMillis = Long.MAX_VALUE;
+
+  private volatile Supplier<String> awaited = () -> "the recovery from its faults";
 
   Phases(
       RunSettings settings,
@@ -95,6 +111,11 @@ final class Phases {
     var context = new WorkloadContext(environment, recorder, settings.load(), prefix, problems);
     List<String> names = settings.workloads().stream().map(Workload::name).toList();
     holds = new FaultHolds(context, HoldKind.of(names), environment);
+    Leases leases = new Leases(settings.load().sessionTtl(), settings.system().expiry());
+    trials =
+        new HoldTrials(
+            new WorkloadContext(
+                environment, recorder, settings.load(), HoldTrials.PREFIX, problems, leases));
     workloads = new RunningWorkloads(settings, clock, problems);
     Progress progress = clock.progress();
     GrantProbe probe = new GrantProbe(environment, recorder, settings.load());
@@ -119,9 +140,9 @@ final class Phases {
         digests) {
       warmUp();
       Draft draft = plan(nemeses);
-      announceLength(draft);
+      RunBudget budget = announceBudget(draft.plan());
       startObservers(draft.plan(), sampler);
-      injectFaults(draft);
+      injectFaults(draft, budget, sampler);
       heal();
       lookForPeerTraffic();
       drain();
@@ -201,16 +222,36 @@ final class Phases {
   }
 
   /** Follows the first grant, because the waits depend on the leases that the service grants. */
-  private void announceLength(Draft draft) {
-    RunLength length =
-        RunLength.of(
-            draft,
-            clock.nowMillis() + settings.timeLimit().toMillis(),
-            Math.max(FaultDriver.RECOVERY_MILLIS_MAX, workloads.leaseDeadline().toMillis()),
-            Outlasting.millis(settings).orElse(0L),
-            recovery.limitMillis() + workloads.finishMillisMax());
-    clock.say(length.notice());
-    at(length.millis(), () -> clock.say(length.warning()));
+  private RunBudget announceBudget(FaultPlan plan) {
+    RunBudget budget =
+        RunBudget.of(
+            plan,
+            clock.nowMillis(),
+            settings.timeLimit(),
+            workloads.leaseDeadline(),
+            outlastingMillis());
+    clock.say(budget.notice());
+    at(budget.longestMillis(), () -> clock.say(budget.warning()));
+    return budget;
+  }
+
+  private long outlastingMillis() {
+    return Outlasting.millis(settings).orElse(0L);
+  }
+
+  /** Stops the run at this time, which leaves it unknown unless it has proved a violation. */
+  private void giveUpAt(long millis) {
+    endMillis = millis;
+    at(
+        millis,
+        () -> {
+          if (endMillis == millis) {
+            stop(
+                "the run gave up waiting for %s, 5 min after its time limit; if the service is only slow, lower --ttl, or state how late it frees a lock as 'freesAfter'"
+                    .formatted(awaited.get()),
+                Optional.empty());
+          }
+        });
   }
 
   /** Follows the warm-up, because some peers talk to each other only when they have clients. */
@@ -223,6 +264,9 @@ final class Phases {
       } else {
         usable.add(nemesis);
       }
+      if (why.isEmpty() || (!settings.skipsUnsupportedFaults() && nemesis.canAffect(cluster))) {
+        requiredFaults.add(nemesis.name());
+      }
     }
     Draft draft = Draft.of(schedule, usable, settings, clock.progress()::say);
     RunFolder.writeJson(folder.schedule(), draft.plan());
@@ -233,11 +277,14 @@ final class Phases {
   private void startObservers(FaultPlan plan, Sampler sampler) {
     if (!hasLocks()) {
       holds.omit();
-      facts.add(new Fact(Counting.NO_HOLDS, "the workloads ask for no lock"));
+      facts.add(RunFact.NO_HOLDS.of("the workloads ask for no lock"));
     } else if (plan.withTraffic().faults().isEmpty()) {
       holds.startWithoutFaults();
     } else {
       holds.start(Duration.ofMillis(plan.withTraffic().longestMillis()));
+    }
+    if (hasLocks()) {
+      environment.after(0, trials::start);
     }
     driver.accompany(() -> scenes.open(sampler.changes()));
     if (!plan.faults().isEmpty()) {
@@ -252,11 +299,11 @@ final class Phases {
     }
   }
 
-  private void injectFaults(Draft draft) throws IOException, InterruptedException {
+  private void injectFaults(Draft draft, RunBudget budget, Sampler sampler)
+      throws IOException, InterruptedException {
     FaultPlan plan = draft.plan().withTraffic();
-    if (hasLocks()
-        && settings.driver().staysAtOnePeer()
-        && plan.faults().stream().anyMatch(Planned::outlasts)) {
+    boolean outlasts = outlastingMillis() > 0 && plan.faults().stream().anyMatch(Planned::outlasts);
+    if (hasLocks() && settings.driver().staysAtOnePeer() && outlasts) {
       Rejoining rejoining = new Rejoining(clock, settings.load());
       rejoining.watch(cluster.peers());
       driver.allowFor(rejoining);
@@ -264,24 +311,54 @@ final class Phases {
     long limit = settings.timeLimit().toMillis();
     long quiet = draft.plan().scenes().stream().mapToLong(Planned::lastsMillis).sum();
     long began = clock.nowMillis();
+    List<Planned> kept = new ArrayList<>(draft.plan().faults());
     try (driver) {
       driver.limit(draft, began + limit - quiet);
+      driver.keepTo(budget);
       driver.start(plan, usable, schedule instanceof Schedule.Drawn);
-      while (!driver.isDone()) {
-        clock.waitUntil(clock.nowMillis() + RunClock.TICK_MILLIS);
+      awaitFaults();
+      if (schedule instanceof Schedule.Drawn) {
+        kept.addAll(extend(sampler));
       }
     }
-    List<Planned> kept = new ArrayList<>(draft.plan().faults());
     if (kept.removeAll(driver.omitted())) {
       String omitted = Captions.count(driver.omitted().size(), "planned fault");
       clock.progress().say("the time limit leaves out " + omitted);
-      RunFolder.writeJson(folder.schedule(), new FaultPlan(kept));
     }
+    RunFolder.writeJson(folder.schedule(), new FaultPlan(kept));
+    if (outlasts) {
+      // A cluster that has given up a peer may take minutes to merge, which is part of that fault.
+      clock.waitFor(recovery::isRecovered);
+    }
+    giveUpAt(budget.endMillis(clock.nowMillis()));
     driver.stage().gate().awaitSettled(clock.stop()::isDone);
     clock.endIfStopped();
     // However slow the last fault and its recovery, the workloads get their time after it.
     long from = plan.faults().isEmpty() ? began : clock.nowMillis();
-    clock.waitUntil(from + limit - ShapedPlan.plannedFor(quiet) - plan.endMillis());
+    long until = from + limit - ShapedPlan.plannedFor(quiet) - plan.endMillis();
+    clock.waitUntil(Math.min(until, budget.faultsEndMillis()));
+  }
+
+  private void awaitFaults() throws InterruptedException {
+    while (!driver.isDone()) {
+      clock.waitUntil(clock.nowMillis() + RunClock.TICK_MILLIS);
+    }
+  }
+
+  /** Injects one more fault of each kind that has tested nothing so far, and returns them. */
+  private List<Planned> extend(Sampler sampler) throws InterruptedException {
+    List<Planned> added = new ArrayList<>();
+    for (Nemesis nemesis : usable) {
+      Optional<Long> lasts =
+          Extensions.lastsMillis(
+              nemesis.name(), driver.made(), sampler.changes(), detection(), hasLocks());
+      if (lasts.isPresent() && nemesis.takesShapes() && !driver.stage().halted().get()) {
+        clock.say("extending the run, because no " + nemesis.name() + " is sure to count yet");
+        added.add(driver.extend(nemesis, lasts.get(), settings.seed()));
+        awaitFaults();
+      }
+    }
+    return added;
   }
 
   /** Ends with the recovery, which starts and resumes peers, or with its deadline. */
@@ -313,13 +390,27 @@ final class Phases {
     HealthyClients clients = healthy;
     if (clients != null) {
       environment.inside(() -> clients.finish(driver.stage().peerFaults())).write(folder);
-      boolean unused = clock.await(clients::close, RunningWorkloads.DRAIN_MILLIS_MAX);
+      boolean unused = clock.await(clients::close, CLOSE_MILLIS_MAX);
     }
-    boolean unused = clock.await(holds::finish, RunningWorkloads.FINISH_MILLIS_MAX);
-    workloads.finish();
+    CompletableFuture<Void> ownHolds =
+        environment.inside(
+            () ->
+                hasLocks()
+                    ? CompletableFuture.allOf(holds.finish(), trials.finish())
+                    : holds.finish());
+    awaited = () -> "the final reads of " + String.join(", ", workloads.unfinished());
+    workloads.finish(endMillis);
+    awaited = () -> "its contended holds to end";
+    clock.await(() -> ownHolds);
+    trials.unprovenWhy().filter(why -> hasLocks()).map(RunFact.UNPROVEN::of).ifPresent(facts::add);
   }
 
   private void playScenes(FaultPlan plan) throws InterruptedException {
+    awaited = () -> "its scenes and the recovery from them";
+    if (RunBudget.scenesMillis(plan, outlastingMillis()) > 0) {
+      giveUpAt(
+          endMillis + RunBudget.scenesMillis(plan, outlastingMillis()) + recovery.limitMillis());
+    }
     int before = driver.made().size();
     scenes.finish(plan.scenes(), usable);
     cluster.lookForExits();
@@ -348,7 +439,7 @@ final class Phases {
     RunClock.Stop stop = clock.stop().getNow(null);
     if (stop != null) {
       stop.violation().ifPresent(findings::add);
-      facts.add(new Fact(RunRecord.STOPPED, stop.how()));
+      facts.add(RunFact.STOPPED.of(stop.how()));
       clock.say("stopped: " + stop.how());
     }
     long end = clock.nowMillis();
@@ -360,14 +451,17 @@ final class Phases {
       facts.add(scenes.fact());
     }
     String noScenesWhy = hasFaults ? scenes.noneWhy().orElse(null) : null;
-    var detection =
-        new RunRecord.Detection(
-            isIndependent || settings.peers() == 1,
-            failureTimeout().map(Duration::toMillis).orElse(null));
     return new Course(
         settings,
         new RunRecord.Setup(
-            settings.options(), shapes, true, true, hasFaults, noScenesWhy, detection),
+            settings.options(),
+            shapes,
+            true,
+            true,
+            hasFaults,
+            noScenesWhy,
+            detection(),
+            requiredFaults),
         startedAt,
         Math.min(healMillis, end),
         end,
@@ -381,6 +475,13 @@ final class Phases {
             .toList(),
         findings,
         stop == null ? problems.all() : stop.earlier());
+  }
+
+  private RunRecord.Detection detection() {
+    Long millis = failureTimeout().map(Duration::toMillis).orElse(null);
+    boolean neverFailsOver = !settings.system().electsLeaders() && millis == null;
+    return new RunRecord.Detection(
+        isIndependent || settings.peers() == 1 || neverFailsOver, millis);
   }
 
   private Optional<Duration> failureTimeout() {

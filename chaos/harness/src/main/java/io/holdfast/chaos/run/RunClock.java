@@ -20,8 +20,8 @@ record RunClock(
   private static final long POLL_MILLIS = 50;
 
   /**
-   * Why a run ends early: a driver broke the protocol, or the cluster did not recover. Later
-   * problems may follow from that, so they do not count.
+   * Why a run ends early: a driver broke the protocol, the cluster did not recover, or the budget
+   * is spent. Later problems may follow from that, so they do not count.
    */
   record Stop(String how, List<Problem> earlier, Optional<RunRecord.Finding> violation) {}
 
@@ -40,6 +40,11 @@ record RunClock(
             () -> CompletableFuture.anyOf(task.get(), stop).thenRun(() -> {}), millis);
     endIfStopped();
     return ended;
+  }
+
+  /** Waits until the task has ended, or the run is stopped. */
+  void await(Supplier<CompletableFuture<Void>> task) throws InterruptedException {
+    boolean unused = await(task, Long.MAX_VALUE);
   }
 
   void say(String line) {

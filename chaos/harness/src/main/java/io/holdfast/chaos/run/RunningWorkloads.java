@@ -7,11 +7,9 @@ import io.holdfast.chaos.history.UnplayedScene;
 import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.workload.Leases;
 import io.holdfast.chaos.workload.Problems;
-import io.holdfast.chaos.workload.Problems.Problem;
 import io.holdfast.chaos.workload.SecondClient;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext;
-import io.holdfast.pages.Html;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,21 +17,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * The workloads of a run, from their start to their final reads. For one thread, except {@link
- * #leaseDeadline}.
+ * #leaseDeadline} and {@link #unfinished}.
  */
 final class RunningWorkloads {
-  static final long DRAIN_MILLIS_MAX = 60_000;
-  static final long FINISH_MILLIS_MAX = 180_000;
-
-  /**
-   * On top of these: a client may wait for one lease, and then for a lock whose deadline restarts.
-   */
-  private static final int PHASE_DEADLINES_MAX = 4;
-
   private final RunSettings settings;
   private final RunClock clock;
   private final RealEnvironment environment;
@@ -41,6 +31,11 @@ final class RunningWorkloads {
   private final Problems problems;
   private final List<Leases> leases = new CopyOnWriteArrayList<>();
   private final List<Workload.Running> running = new ArrayList<>();
+
+  /** For each of these, the name of its workload. */
+  private final List<String> names = new ArrayList<>();
+
+  private volatile List<CompletableFuture<Void>> ends = List.of();
 
   RunningWorkloads(RunSettings settings, RunClock clock, Problems problems) {
     this.settings = settings;
@@ -81,56 +76,55 @@ final class RunningWorkloads {
           new WorkloadContext(
               environment, recorder, settings.load(), workload.prefix(), problems, own);
       running.add(environment.inside(() -> workload.start(context)));
+      names.add(workload.name());
       if (workload.recordsEveryHold()) {
         complete.add(own);
         if (context.has(Capability.LEASES)) {
           running.add(environment.inside(() -> SecondClient.start(context)));
+          names.add(workload.name());
         }
       }
     }
     return complete;
   }
 
-  /** The longest time for the final reads, by the leases granted so far. */
-  long finishMillisMax() {
-    return FINISH_MILLIS_MAX + PHASE_DEADLINES_MAX * leaseDeadline().toMillis();
-  }
-
-  /** Drains the clients, and then makes the final reads. */
-  void finish() throws InterruptedException, IOException {
+  /**
+   * Drains the clients, and then makes the final reads. All workloads do so at once, because a
+   * round or a stuck lock may keep each of them for several leases.
+   *
+   * @param endMillis when the run gives up
+   */
+  void finish(long endMillis) throws InterruptedException, IOException {
     recorder.mark("harness", "phase", "drain");
     long began = clock.nowMillis();
-    awaitWorkloads(Workload.Running::drain, DRAIN_MILLIS_MAX, "clients did not finish");
+    List<CompletableFuture<Void>> drains =
+        environment.inside(() -> running.stream().map(Workload.Running::drain).toList());
+    // One workload that hangs must leave the others the time to prove a lock stuck.
+    long readsMillis = Math.min((endMillis - began) / 2, 2 * leaseDeadline().toMillis());
+    clock.waitFor(
+        () ->
+            drains.stream().allMatch(CompletableFuture::isDone)
+                || clock.nowMillis() >= endMillis - readsMillis);
     recorder.mark("harness", "phase", "final reads");
-    awaitWorkloads(Workload.Running::finish, FINISH_MILLIS_MAX, "final reads did not end");
+    ends =
+        environment.inside(
+            () ->
+                IntStream.range(0, running.size())
+                    .mapToObj(at -> drains.get(at).thenCompose(done -> running.get(at).finish()))
+                    .toList());
+    clock.await(() -> CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)));
     clock.say(
         "clients drained and final reads completed in " + (clock.nowMillis() - began) + " ms");
     recorder.flush();
   }
 
-  /** All at once, because a round or a stuck lock may keep each of them for several leases. */
-  private void awaitWorkloads(
-      Function<Workload.Running, CompletableFuture<Void>> phase, long baseMillis, String failure)
-      throws InterruptedException {
-    long began = clock.nowMillis();
-    CompletableFuture<Void> end =
-        environment.inside(
-            () ->
-                CompletableFuture.allOf(
-                    running.stream().map(phase).toArray(CompletableFuture[]::new)));
-    // The first grant may come only now, and extend the time.
-    for (long waited = 0;
-        waited < baseMillis + PHASE_DEADLINES_MAX * leaseDeadline().toMillis();
-        waited = clock.nowMillis() - began) {
-      if (clock.await(() -> end, RunClock.TICK_MILLIS)) {
-        return;
-      }
-    }
-    String waited = Html.seconds(clock.nowMillis() - began);
-    problems.add(
-        new Problem(
-            "harness",
-            environment.nowNanos(),
-            failure + " in " + waited + " after the faults ended"));
+  /** The names of the workloads whose final reads have not ended. */
+  List<String> unfinished() {
+    List<CompletableFuture<Void>> all = ends;
+    return IntStream.range(0, all.size())
+        .filter(at -> !all.get(at).isDone())
+        .mapToObj(names::get)
+        .distinct()
+        .toList();
   }
 }

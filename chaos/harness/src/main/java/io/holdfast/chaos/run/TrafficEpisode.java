@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ final class TrafficEpisode extends Episode {
   private static final long UNSEEN_POLL_MILLIS = 10;
 
   private final Planned planned;
+  private final BooleanSupplier endsWaiting;
   private final ActiveFaults.Entry entry;
   private Set<Integer> ready = Set.of();
   private Optional<Holds.Span> span = Optional.empty();
@@ -49,14 +51,17 @@ final class TrafficEpisode extends Episode {
 
   /**
    * @param first the fault that it follows
+   * @param isOutOfTime whether it may wait no longer for its hold
    */
   TrafficEpisode(
       Stage stage,
       Nemesis nemesis,
       Planned planned,
       @Nullable TrafficEpisode first,
-      Optional<Scene> scene) {
+      Optional<Scene> scene,
+      BooleanSupplier isOutOfTime) {
     super(stage, nemesis);
+    this.endsWaiting = () -> stage.halted().get() || isOutOfTime.getAsBoolean();
     this.scene = scene;
     this.first = first;
     if (first != null) {
@@ -86,7 +91,7 @@ final class TrafficEpisode extends Episode {
         }
       }
       if (first == null) {
-        stage.gate().awaitHold(nemesis, stage.halted()::get);
+        stage.gate().awaitHold(nemesis, endsWaiting);
       }
       if (stage.halted().get()) {
         stage.active().remove(entry);
@@ -111,7 +116,7 @@ final class TrafficEpisode extends Episode {
   private void begin() {
     if (startMillis < 0) {
       if (first == null) {
-        span = stage.gate().join(nemesis, stage.halted()::get);
+        span = stage.gate().join(nemesis, endsWaiting);
       }
       long changes = stage.active().changes();
       // The second fault of a pair must not wait for probes, and expects no peer to be ready.

@@ -72,6 +72,9 @@ final class ManyHolds {
   private BooleanSupplier roundHadFault = () -> true;
   private int rounds;
 
+  /** Each control has a new name, or a library that leaks every lock would refuse it too. */
+  private int controls;
+
   ManyHolds(CallScenes scenes) {
     this.scenes = scenes;
     this.context = scenes.context;
@@ -224,7 +227,8 @@ final class ManyHolds {
   private CompletableFuture<Boolean> getsControl() {
     long dueNanos = context.environment().nowNanos() + scenes.steps(1).toNanos() / 2;
     return scenes
-        .acquire(rival, context.prefix() + "many.control", scenes.steps(1).dividedBy(3))
+        .acquire(
+            rival, context.prefix() + "many.control." + ++controls, scenes.steps(1).dividedBy(3))
         .thenCompose(
             held -> {
               boolean isQuick = held.isPresent() && context.environment().nowNanos() < dueNanos;

@@ -28,9 +28,9 @@ const TRUSTED_SHARE_OF_TTL = 0.95; // The server's clock may run faster than our
  * @property {() => number} [remainingMillis]
  * @property {() => void} lose
  * @property {number} waitMillis How long this try may wait. It is at most half the TTL, and 0 without the option wait.
- * @property {AbortSignal} signal With the option cancel, it may be aborted before or during the try.
+ * @property {AbortSignal} signal With the option cancel, it may be aborted before or during this try, but never after it.
  */
-/** @typedef {{wait?: boolean, cancel?: boolean, manyLocks?: boolean}} Options Further kinds of call that the harness may make. */
+/** @typedef {{wait?: boolean, cancel?: boolean, manyLocks?: boolean}} Options Further kinds of call. Only manyLocks is on by default. */
 /** @typedef {{name: string, connect: Connect, features: string[]}} Driver */
 /** @typedef {(() => unknown) | null | undefined | false} Unlock */
 /** @typedef {(name: string, hold: Hold) => Unlock | Promise<Unlock>} TryLock */
@@ -111,7 +111,7 @@ class Lease {
   grant(unlock) {
     if (typeof unlock !== 'function') throw new TypeError(`tryLock must return a function that unlocks, not ${unlock}`);
     const token = this.hold.token === undefined ? {} : {token: BigInt(this.hold.token)};
-    respond(this.id, {result: 'granted', remainingMillis: this.validMillis(), ...token});
+    respond(this.id, {result: 'granted', remainingMillis: this.validMillis(), renews: Boolean(this.hold.renew), ...token});
     cancellations.delete(this.id);
     this.unlock = unlock;
     leases.set(this.id, this);
@@ -173,6 +173,21 @@ function open({client: name, endpoints, ttlMillis, requestTimeoutMillis: timeout
   instances.set(name, instance);
 }
 
+/**
+ * Passes the cancellation of an acquire on to one try. The listeners of tries that have ended must not see it.
+ * @param {AbortSignal} signal @param {AbortController} own @param {() => Unlock | Promise<Unlock>} tryOnce
+ */
+async function whileLinked(signal, own, tryOnce) {
+  const abort = () => own.abort();
+  if (signal.aborted) abort();
+  signal.addEventListener('abort', abort);
+  try {
+    return await tryOnce();
+  } finally {
+    signal.removeEventListener('abort', abort);
+  }
+}
+
 /** @param {Request} request @param {Driver} driver @param {AbortSignal} signal */
 async function acquire({id, client, lock, mode, waitMillis}, {connect, features}, signal) {
   if (mode !== 'exclusive') throw new Failure('unsupported', `the mode ${mode}`, true);
@@ -187,11 +202,12 @@ async function acquire({id, client, lock, mode, waitMillis}, {connect, features}
   for (;;) {
     const sliceMillis = features.includes('wait') ? instance.client.ttlMillis / WAITS_PER_TTL : 0;
     const leftMillis = Math.max(0, deadline - performance.now());
-    const lease = new Lease(id, requireOpen(instance), Math.ceil(Math.min(sliceMillis, leftMillis)), signal);
+    const ownCancellation = new AbortController();
+    const lease = new Lease(id, requireOpen(instance), Math.ceil(Math.min(sliceMillis, leftMillis)), ownCancellation.signal);
     /** @type {object} */
     let refusal = {result: 'busy'};
     try {
-      const unlock = await tryLock(lock, lease.hold);
+      const unlock = await whileLinked(signal, ownCancellation, () => tryLock(lock, lease.hold));
       requireOpen(instance);
       if (unlock && !signal.aborted) return lease.grant(unlock);
       if (unlock) await unlock();
@@ -260,10 +276,13 @@ function serve(name, connect, options = {}) {
   for (const option of features) {
     if (!OPTIONS.includes(option)) console.error(`serve ignores the option '${option}'; expected some of ${OPTIONS.join(', ')}`);
   }
+  if (options.manyLocks === undefined) features.push('sharedThread');
   process.stdout.write = process.stderr.write.bind(process.stderr);
-  // A library's background renewal may fail under a fault, which must not end the other clients.
+  const requests = createInterface({input: process.stdin}).on('close', () => process.exit());
+  // A library's background renewal or cancel method may fail under a fault, which must not end the other clients.
   process.on('unhandledRejection', log);
-  createInterface({input: process.stdin}).on('close', () => process.exit()).on('line', line => {
+  requests.once('line', () => process.on('uncaughtException', log)); // An error in the driver's own script still ends it.
+  requests.on('line', line => {
     const request = JSON.parse(line);
     handle(request, {name, connect, features}).catch(cause => {
       if (!(cause instanceof Failure)) log(cause);

@@ -46,8 +46,8 @@ class Unavailable(_Failure):
 class _Cancellation:
     """Cancels one acquire by the functions of its try, which run only during that try."""
 
-    def __init__(self, *, cancelled: bool) -> None:
-        self.cancelled = cancelled
+    def __init__(self, *, cancelled: bool, log: Callable[[Exception], None]) -> None:
+        self.cancelled, self.log = cancelled, log
         self.functions: list[Callable[[], object]] = []
         self.mutex = threading.RLock()
 
@@ -55,7 +55,10 @@ class _Cancellation:
         with self.mutex:
             self.cancelled = True
             while self.functions:
-                self.functions.pop()()
+                try:
+                    self.functions.pop()()
+                except Exception as cause:
+                    self.log(cause)
 
     def add(self, function: Callable[[], object]) -> None:
         with self.mutex:
@@ -88,7 +91,7 @@ class Hold:
     def __init__(self, ttl_millis: int, wait_millis: int = 0) -> None:
         self.wait_millis = wait_millis
         """How long this try may wait. It is at most half the TTL, and 0 without the option wait."""
-        self._cancellation = _Cancellation(cancelled=False)
+        self._cancellation = _Cancellation(cancelled=False, log=traceback.print_exception)
         self.token: int | None = None
         self.ttl_millis = ttl_millis
         self.renew: Callable[[], object] | None = None
@@ -281,7 +284,7 @@ class _Loop:
             if client._shared is None or client._shared[0] != request["thread"]:
                 client._shared = request["thread"], worker
             worker = client._shared[1]
-        cancellation = _Cancellation(cancelled=request.get("cancelled", False))
+        cancellation = _Cancellation(cancelled=request.get("cancelled", False), log=self.log)
         self.cancellations[call] = cancellation
         acquire = _Acquire(client, request["lock"], request["waitMillis"], worker, cancellation)
 
@@ -351,7 +354,8 @@ class _Loop:
             lease.client._require_open()
             self.leases[call] = lease
         lease.worker.keep(hold)
-        self.respond(call, result="granted", remainingMillis=hold._valid_millis(), **token)
+        millis, renews = hold._valid_millis(), hold.renew is not None
+        self.respond(call, result="granted", remainingMillis=millis, renews=renews, **token)
         hold._lost.add_done_callback(lambda _: self.report_loss(call))
 
     def report_loss(self, call: int) -> None:
@@ -412,15 +416,21 @@ def serve(
     *,
     wait: bool = False,
     cancel: bool = False,
-    many_locks: bool = False,
+    many_locks: bool | None = None,
 ) -> NoReturn:
     """Serves standard input, and exits at its end. What the library prints goes to standard error.
 
-    connect is called at a client's first acquire, and at the next one if it fails. The options opt
-    in to further kinds of call: try_lock lets the library wait for hold.wait_millis, it passes a
-    function to hold.on_cancel, and one thread may hold dozens of locks.
+    connect is called at a client's first acquire, and at the next one if it fails. The options
+    select further kinds of call: try_lock lets the library wait for hold.wait_millis, it passes a
+    function to hold.on_cancel, and one thread may hold dozens of locks. Only the last is on by
+    default, except under the promise connections.
     """
-    options = {"wait": wait, "cancel": cancel, "manyLocks": many_locks}
+    options = {
+        "wait": wait,
+        "cancel": cancel,
+        "manyLocks": many_locks,
+        "sharedThread": many_locks is None,
+    }
     features = [feature for feature in options if options[feature]]
     loop = _Loop(name, connect, features, os.fdopen(os.dup(1), "w"))
     os.dup2(2, 1)

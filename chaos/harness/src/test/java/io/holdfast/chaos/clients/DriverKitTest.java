@@ -76,7 +76,7 @@ class DriverKitTest {
       failureIsDefiniteOnlyIfNothingHappened();
       onlyRenewedHoldOutlivesItsTtl();
       lossIsReportedOnceAndTheUnlockStillRuns();
-      assertThat(driver.features()).isEmpty();
+      assertThat(driver.features()).containsExactly("sharedThread");
       assertThat(token(acquire("a", "waits", -1))).isZero();
       fails(driver.call(request("cancel").put("call", 1)), "unsupported", true, "cancel");
       closeEndsTheClientsCallsAndHolds();
@@ -90,6 +90,11 @@ class DriverKitTest {
       libraryWaitsForAtMostHalfTheTtl();
       cancelledCallEndsAndKeepsNoLock();
       onlyAcquiresThatNameAThreadShareIt(command.startsWith("node"));
+    }
+    assertThat(log).content().doesNotContain("cancelled after its end");
+    try (var started =
+        DriverProcess.start(DriverProcess.shell(command + " opt-out"), log, events::add)) {
+      assertThat(started.features()).isEmpty();
     }
   }
 
@@ -168,6 +173,8 @@ class DriverKitTest {
   private void onlyRenewedHoldOutlivesItsTtl() throws Exception {
     Call renewed = granted("renewed");
     Call brief = granted("brief");
+    assertThat(renewed.answer().join().required("renews").asBoolean()).isTrue();
+    assertThat(brief.answer().join().required("renews").asBoolean()).isFalse();
     await(() -> remaining(brief) == 0);
     await(() -> remaining(renewed) > 0);
     release(brief).answer().join();

@@ -20,7 +20,14 @@ final class KitDriver {
     Driver.serve(
         "memory",
         KitDriver::connect,
-        args.length == 0 ? new Driver.Option[0] : Driver.Option.values());
+        switch (args.length == 0 ? "" : args[0]) {
+          case "opt-in" ->
+              new Driver.Option[] {
+                Driver.Option.WAIT, Driver.Option.CANCEL, Driver.Option.MANY_LOCKS
+              };
+          case "opt-out" -> new Driver.Option[] {Driver.Option.NO_MANY_LOCKS};
+          default -> new Driver.Option[0];
+        });
   }
 
   private static Driver.Locks connect(Client client) throws IOException {

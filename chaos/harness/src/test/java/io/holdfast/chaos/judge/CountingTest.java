@@ -6,6 +6,7 @@ import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.history.Value;
 import io.holdfast.chaos.hold.HoldKind;
 import io.holdfast.chaos.report.Figures;
+import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Exposure;
@@ -75,7 +76,7 @@ class CountingTest extends WrittenRun {
 
   @Test
   void faultOfARunWithoutLocksCountsBetweenSuccesses() throws IOException {
-    facts = List.of(facts.get(0), new Fact(Counting.NO_HOLDS, "any"));
+    facts = List.of(facts.get(0), RunFact.NO_HOLDS.of("any"));
     grants(2_000, 20_000);
 
     RunRecord run = judged(fault("kill", 5, 9), fault("kill", 19, 22));
@@ -98,6 +99,50 @@ class CountingTest extends WrittenRun {
     assertThat(alone.appliesNoFault()).isTrue();
     assertThat(mixed.conclusion()).isEqualTo("valid");
     assertThat(mixed.notTested()).containsExactly(new Fact("fault powercut", "no writes"));
+  }
+
+  @Test
+  void unsupportedFaultMakesTheRunUnknownOnlyIfItIsRequired() throws IOException {
+    grants(0, 1_000);
+    hold("1", 4, 120);
+    answer("1", 10);
+    unsupported = List.of(new Fact("clock", "no libfaketime"));
+    Fault idle = exposed("powercut", 5, 7, new Exposure("1", null, "no writes"));
+
+    requiredFaults = List.of("kill", "powercut");
+    assertThat(judged(idle, around("kill", "1", 8, 9)).conclusion()).isEqualTo("valid");
+    requiredFaults = List.of("kill", "powercut", "clock");
+    assertThat(judged(idle, around("kill", "1", 8, 9)).reasons())
+        .containsExactly("the fault clock tested nothing: no libfaketime");
+  }
+
+  @Test
+  void releaseThatWasNotSeenToWorkMakesTheRunUnknown() throws IOException {
+    grants(0, 1_000);
+    hold("0", 2, 3);
+    facts = List.of(facts.get(0), RunFact.UNPROVEN.of("no release was seen to work"));
+
+    assertThat(judged().conclusion()).isEqualTo("unknown");
+    assertThat(judged().reasons()).containsExactly("no release was seen to work");
+  }
+
+  @Test
+  void checkThatThrowsIsUnknownBesideTheOthersResults() throws IOException {
+    hold("0", 1, 3);
+    grants(2_000, 3_000);
+    Files.writeString(root.resolve(HealthyLog.FILE), "{");
+
+    RunRecord run = judged();
+
+    assertThat(run.conclusion()).isEqualTo("unknown");
+    assertThat(run.reasons())
+        .singleElement()
+        .asString()
+        .contains("failovers is unknown", "the check failed with");
+    assertThat(run.judged().get(0).conclusion()).isEqualTo("valid");
+    token--;
+    grants(3_000, 3_100);
+    assertThat(judged().conclusion()).isEqualTo("invalid");
   }
 
   @Test

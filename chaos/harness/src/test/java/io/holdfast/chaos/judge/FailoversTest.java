@@ -11,6 +11,7 @@ import io.holdfast.chaos.judge.HealthyLog.PeerFault;
 import io.holdfast.chaos.judge.HealthyLog.Terms;
 import io.holdfast.chaos.judge.HealthyLog.Try;
 import io.holdfast.chaos.report.FailoverTable;
+import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Failover;
@@ -257,8 +258,7 @@ class FailoversTest {
                 new Try(new Span(14_000, 14_010), null)),
             stalls)
         .write(folder);
-    List<Fact> facts =
-        List.of(new Fact(RunRecord.COUNTING, "any"), new Fact(Counting.NO_HOLDS, "any"));
+    List<Fact> facts = List.of(new Fact(RunRecord.COUNTING, "any"), RunFact.NO_HOLDS.of("any"));
     RunFolder.writeJson(
         folder.record(),
         new RunRecord(

@@ -11,10 +11,12 @@ import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.plan.FaultPlan;
 import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.plan.ShapedPlan;
+import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Cell;
 import io.holdfast.chaos.report.RunRecord.Finding;
+import io.holdfast.chaos.workload.Judgement;
 import io.holdfast.chaos.workload.Leases;
 import io.holdfast.chaos.workload.OverdueLocks;
 import io.holdfast.chaos.workload.Problems;
@@ -48,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The real workloads and their judgement, against services whose leases differ from the TTL. */
 class LeaseRulesTest {
+
   private static final Load LOAD = new Load(3, 6, Duration.ofSeconds(3), Duration.ofSeconds(4));
   private static final long MILLISECOND = SECOND / 1_000;
   private static final String LIKE_CONSUL = "{\"ttls\": 2, \"seconds\": 15}";
@@ -61,6 +64,7 @@ class LeaseRulesTest {
   private final List<Leases> watched = new ArrayList<>();
   private VirtualService service = new VirtualService(1);
   private RunSettings settings;
+  private List<Workload> ownWorkloads = List.of();
 
   @ParameterizedTest
   @CsvSource({"25, false", "25, true", "100, false"})
@@ -445,6 +449,48 @@ class LeaseRulesTest {
     assertThat(finish().reasons()).singleElement().asString().contains("grant before expiry");
   }
 
+  @Test
+  void ownCheckThatThrowsIsUnknownBesideTheWorkloadsOtherCheck() throws IOException {
+    Workload plain = Workloads.with(List.of()).named("fenced-lock").orElseThrow();
+    ownWorkloads =
+        List.of(
+            new Workload() {
+              @Override
+              public String name() {
+                return plain.name();
+              }
+
+              @Override
+              public String description() {
+                return plain.description();
+              }
+
+              @Override
+              public List<Judgement> judgements() {
+                return List.of(
+                    Judgement.ByCheck.of(
+                        "own",
+                        any -> {
+                          throw new IllegalStateException("a bug");
+                        }),
+                    plain.judgements().get(0));
+              }
+
+              @Override
+              public Running start(WorkloadContext context) {
+                return plain.start(context);
+              }
+            });
+    start("{}", "fenced-lock");
+    service.pass(5 * SECOND);
+
+    RunRecord run = finish();
+
+    assertThat(run.conclusion()).isEqualTo("unknown");
+    assertThat(run.judged()).map(RunRecord.Judged::conclusion).containsExactly("unknown", "valid");
+    assertThat(run.reasons()).singleElement().asString().contains("IllegalStateException: a bug");
+  }
+
   private void behaveLikeConsul() {
     service.grants = asked -> Math.max(asked, 10 * SECOND);
     service.frees = ttl -> 2 * ttl + 15 * SECOND;
@@ -459,7 +505,7 @@ class LeaseRulesTest {
                 service.capabilities.contains(Capability.LEASES) ? ", \"leases\"" : "", freesAfter);
     SystemFile system = SystemFile.read(Files.writeString(root.resolve("toy.json"), descriptor));
     List<Workload> workloads =
-        Workloads.with(List.of()).select(List.of(names.split(",")), service.capabilities());
+        Workloads.with(ownWorkloads).select(List.of(names.split(",")), service.capabilities());
     Duration any = RunSettings.EVERY;
     settings =
         new RunSettings(
@@ -504,8 +550,7 @@ class LeaseRulesTest {
     RunFolder folder = new RunFolder(root);
     Files.writeString(folder.history(), history.toString());
     Files.writeString(folder.samples(), "");
-    List<Fact> facts =
-        List.of(new Fact(Counting.NO_HOLDS, "a test"), new Fact(RunRecord.EXITS, "none"));
+    List<Fact> facts = List.of(RunFact.NO_HOLDS.of("a test"), new Fact(RunRecord.EXITS, "none"));
     return Assessment.of(
         new Course(
             settings,

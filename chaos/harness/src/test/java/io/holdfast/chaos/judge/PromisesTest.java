@@ -39,6 +39,11 @@ class PromisesTest extends WrittenRun {
     assertThat(cell(run, "shared", "kill")).contains("needs the workload shared-exclusive");
     assertThat(cell(run, "tokens", "delay")).startsWith("not tested: no netem");
     assertThat(new RunFolder(root).read().promises()).isEqualTo(run.promises());
+    assertThat(root.resolve("report.html"))
+        .content()
+        .contains(
+            "judged/fault-holds.html#key=fault-holds%2F1.1%2Fheld",
+            "<dt>leases</dt><dd>No other client");
   }
 
   @Test

@@ -35,7 +35,21 @@ class ReactionsTest extends WrittenRun {
   }
 
   @Test
-  void withoutATimeOrAFailoverTheRunIsValidButTestsNeither() throws IOException {
+  void requiredFaultThatMayHaveGoneUnnoticedMakesTheRunUnknown() throws IOException {
+    requiredFaults = List.of("partition", "pause");
+    detection = new Detection(false, 3_900L);
+    assertThat(run().conclusion()).isEqualTo("unknown");
+    assertThat(run().reasons())
+        .singleElement()
+        .asString()
+        .startsWith("the fault partition tested nothing");
+
+    detection = new Detection(false, 1_000L);
+    assertThat(run().conclusion()).isEqualTo("valid");
+  }
+
+  @Test
+  void withoutATimeOrAFailoverAStoredRunStaysValidButTestsNeither() throws IOException {
     RunRecord run = run();
     assertThat(run.conclusion()).isEqualTo("valid");
     assertThat(heldUnder(run)).isEmpty();

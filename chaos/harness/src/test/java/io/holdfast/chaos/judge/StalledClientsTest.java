@@ -7,6 +7,7 @@ import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.judge.KeyLocks.Bug;
+import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.workload.Problems;
@@ -126,7 +127,7 @@ class StalledClientsTest extends WrittenRun {
 
   private void play(String name, long seconds) throws IOException {
     workload = name;
-    facts = List.of(new Fact(RunRecord.COUNTING, "any"), new Fact(Counting.NO_HOLDS, "a test"));
+    facts = List.of(new Fact(RunRecord.COUNTING, "any"), RunFact.NO_HOLDS.of("a test"));
     service.capabilities = capabilities;
     RunFolder.writeJson(
         root.resolve("system.json"),

@@ -46,6 +46,15 @@ final class VirtualService implements Environment {
 
   boolean renews;
 
+  /** Whether the driver says that it renews, whatever it does. */
+  boolean declaresRenewals;
+
+  /** Defects: renewals that only the driver believes in, and releases that free nothing. */
+  boolean ignoresRenewals;
+
+  boolean ignoresReleases;
+  boolean failsReleases;
+
   /** Opens a client that asks for this TTL. */
   LongFunction<LockDriver> clients = Client::new;
 
@@ -259,7 +268,9 @@ final class VirtualService implements Environment {
     }
 
     private void renew() {
-      restart();
+      if (freeNanos == 0 || !ignoresRenewals) {
+        restart();
+      }
       claimedNanos = now + (claimsAsked ? client.askedNanos : ttlNanos) / 100 * 99;
     }
 
@@ -296,8 +307,17 @@ final class VirtualService implements Environment {
     }
 
     @Override
+    public boolean renews() {
+      return declaresRenewals;
+    }
+
+    @Override
     public CompletableFuture<Void> release() {
       ended = true;
+      if (ignoresReleases || failsReleases) {
+        return later(LATENCY_NANOS)
+            .thenCompose(arrived -> failsReleases ? unknown() : completedFuture(null));
+      }
       return later(LATENCY_NANOS)
           .thenCompose(
               arrived ->

@@ -37,6 +37,7 @@ abstract class WrittenRun {
   List<String> storedReasons = List.of();
   String on = "processes";
   RunRecord.Detection detection;
+  List<String> requiredFaults = List.of();
   List<RunRecord.LeaderChange> leaders = List.of();
 
   /** Ten grants a second. */
@@ -126,9 +127,11 @@ abstract class WrittenRun {
             new RunRecord.Outcome(0, 30_000, 60_000, 0, 0, 0, 0, 0, 0, 0, leaders, "equal", 1L),
             List.of(faults),
             List.of()));
-    if (detection != null) {
+    if (detection != null || !requiredFaults.isEmpty()) {
       ObjectNode json = RunFolder.readJson(folder.record(), ObjectNode.class);
-      json.withObject("/setup").putPOJO("detection", detection);
+      json.withObject("/setup")
+          .putPOJO("detection", detection)
+          .putPOJO("requiredFaults", requiredFaults);
       RunFolder.writeJson(folder.record(), json);
     }
     return Assessment.again(folder);

@@ -45,6 +45,7 @@ class BrokenDriverTest {
       """;
 
   @TempDir Path root;
+  private Duration timeLimit = Duration.ofHours(1);
 
   @ParameterizedTest
   @CsvSource(
@@ -105,6 +106,22 @@ class BrokenDriverTest {
         .containsExactly("no lock was granted in 60 s; calls ended with unavailable: no route");
   }
 
+  @Test
+  @Tag("nightly")
+  @Timeout(420)
+  void callThatNeverReturnsLeavesTheRunUnknownFiveMinutesAfterItsTimeLimit() throws Exception {
+    timeLimit = Duration.ofSeconds(1);
+
+    RunRecord record = run("[ $n -gt 1 ] || grant '\"remainingMillis\":9000,\"token\":1'");
+
+    assertThat(record.conclusion()).isEqualTo("unknown");
+    assertThat(record.reasons())
+        .singleElement()
+        .asString()
+        .contains("gave up waiting for the final reads of fenced-lock");
+    assertThat(record.outcome().endMillis()).isLessThan(Duration.ofMinutes(5).toMillis());
+  }
+
   private RunFolder folder() {
     return new RunFolder(root.resolve("run"));
   }
@@ -127,7 +144,7 @@ class BrokenDriverTest {
               1,
               Workloads.with(List.of()).select(List.of("fenced-lock"), clients.capabilities()),
               List.of(),
-              Duration.ofHours(1),
+              timeLimit,
               RunSettings.EVERY,
               new Load(1, 200, Duration.ofSeconds(9), Duration.ofSeconds(9)),
               1,

@@ -94,7 +94,7 @@ class FurtherCallsIT {
   }
 
   @Test
-  void withoutOptionsAndClientFaultsNoFurtherCallIsMade() throws Exception {
+  void driverThatOptsOutGetsNoFurtherCallWithoutClientFaults() throws Exception {
     RunRecord run = run("java", "resend", List.of());
 
     assertThat(run.conclusion()).isEqualTo("valid");

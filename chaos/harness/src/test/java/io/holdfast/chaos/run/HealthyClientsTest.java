@@ -62,7 +62,7 @@ class HealthyClientsTest {
         .filteredOn(Lease::lost)
         .allMatch(it -> it.held().toMillis() == 10_000)
         .map(Lease::ttlMillis)
-        .containsExactly(5_000L, 5_000L, 3_000L);
+        .containsExactly(5_000L, 5_000L, 5_000L);
     assertThat(log.leases()).filteredOn(it -> !it.lost()).hasSize(3);
     assertThat(log.tries()).map(Try::error).filteredOn("unavailable"::equals).hasSize(4);
     assertThat(log.stalls()).isEmpty();

@@ -34,11 +34,11 @@ final class QueueDriver implements AutoCloseable {
     String bug = args[0];
     Option[] options =
         switch (bug) {
-          case "none", "forgets" -> Option.values();
-          case "wait" -> new Option[] {Option.WAIT};
-          case "cancel" -> new Option[] {Option.CANCEL};
-          case "manyLocks" -> new Option[] {Option.MANY_LOCKS};
-          default -> new Option[0];
+          case "none", "forgets" -> new Option[] {Option.WAIT, Option.CANCEL};
+          case "wait" -> new Option[] {Option.WAIT, Option.NO_MANY_LOCKS};
+          case "cancel" -> new Option[] {Option.CANCEL, Option.NO_MANY_LOCKS};
+          case "manyLocks" -> new Option[0];
+          default -> new Option[] {Option.NO_MANY_LOCKS};
         };
     Driver.serve("queue", client -> (name, hold) -> tryLock(bug, client, name, hold), options);
   }

@@ -48,6 +48,8 @@ class ShapedFaultsTest {
   private List<Long> roundsMillis = List.of();
   private String skipsAt = "waiting for";
   private long limitMillis = Long.MAX_VALUE;
+  private RunBudget budget = RunBudget.UNLIMITED;
+  private boolean isDrawn;
 
   /** Lets the clients give up the lock that a fault waits for. */
   private void hear(String line) {
@@ -77,7 +79,8 @@ class ShapedFaultsTest {
       driver.watch(List.of(leases), true);
       FaultPlan plan = new FaultPlan(List.of(faults));
       driver.limit(new Draft(plan, roundsMillis), limitMillis);
-      driver.start(plan, CommonNemeses.all(), false);
+      driver.keepTo(budget);
+      driver.start(plan, CommonNemeses.all(), isDrawn);
       assertThat(
               Readiness.catchMoment(
                   Duration.ofMinutes(1), () -> Optional.of(driver).filter(FaultDriver::isDone)))
@@ -120,6 +123,33 @@ class ShapedFaultsTest {
             fault("kill", 8, Shape.SAME_PEER, true));
 
     assertThat(made).map(RunRecord.Fault::seed).containsExactly(7L, 9L, 11L);
+  }
+
+  @Test
+  void afterItsBudgetADrawnPlanInjectsOnlyTheFirstFaultOfEachKind() throws Exception {
+    assertThat(seedsAfterTheBudget(true, Duration.ofHours(1))).containsExactly(7L, 11L);
+  }
+
+  @Test
+  void noFaultExtendsARunBeyondItsStatedDuration() throws Exception {
+    assertThat(seedsAfterTheBudget(true, Duration.ZERO)).isEmpty();
+  }
+
+  @Test
+  void replayLeavesOutNoFaultForItsBudget() throws Exception {
+    assertThat(seedsAfterTheBudget(false, Duration.ZERO)).containsExactly(7L, 9L, 11L);
+  }
+
+  private List<Long> seedsAfterTheBudget(boolean drawn, Duration extensions) throws Exception {
+    isDrawn = drawn;
+    budget = new RunBudget(0, -1, -1, Long.MAX_VALUE, extensions.toMillis());
+    return run(
+            fault("kill", 0, Shape.BRIEF, false),
+            fault("kill", 2, Shape.BRIEF, false),
+            fault("pause", 4, Shape.BRIEF, false))
+        .stream()
+        .map(RunRecord.Fault::seed)
+        .toList();
   }
 
   @Test

@@ -15,6 +15,14 @@ serve('memory', client => {
   return async (name, hold) => {
     if (name.startsWith('broken')) throw new Error(name);
     if (name === 'down') throw new Unavailable(name);
+    if (name === 'x') {
+      let isOver = false;
+      hold.signal.addEventListener('abort', () => isOver && console.error('a try was cancelled after its end'));
+      setImmediate(() => isOver = true);
+    }
+    if (name === 'blocks') {
+      hold.signal.addEventListener('abort', () => Promise.reject(new RangeError('the cancel method failed')));
+    }
     if (name === 'blocks' && !hold.signal.aborted) await once(hold.signal, 'abort');
     if (name === 'blocks') throw hold.signal.reason;
     if (held.has(name)) return null;
@@ -27,4 +35,4 @@ serve('memory', client => {
     if (['renewed', 'revoked'].includes(name)) hold.renew = async () => name === 'renewed';
     return async () => held.delete(name) && name !== 'stolen';
   };
-}, process.argv[2] ? {wait: true, cancel: true, manyLocks: true} : undefined);
+}, {'opt-in': {wait: true, cancel: true, manyLocks: true}, 'opt-out': {manyLocks: false}}[process.argv[2]]);

@@ -47,5 +47,7 @@ def connect(client: Client) -> TryLock:
     return try_lock
 
 
-opts_in = len(sys.argv) > 1
+if len(sys.argv) == 1:
+    serve("memory", connect)
+opts_in = sys.argv[1] == "opt-in"
 serve("memory", connect, wait=opts_in, cancel=opts_in, many_locks=opts_in)

@@ -56,9 +56,9 @@ class ProcessRunTest {
             List.of(
                 new Planned("pause", 1_000, 2_500, 1, 0, Shape.SPACED, false, false),
                 new Planned("kill", 4_000, 2_500, 2, 0, Shape.SPACED, false, false),
-                new Planned("partition", 7_000, 100, 3, 0, Shape.NEW_LEADER, false, false),
-                new Planned("pause", 7_110, 100, 4, 0, Shape.NEW_LEADER, true, false),
-                new Planned("kill", 8_000, 10, 5, 0, Shape.ALL_PEERS, false, false),
+                new Planned("partition", 7_000, 1_000, 3, 0, Shape.NEW_LEADER, false, false),
+                new Planned("pause", 8_010, 100, 4, 0, Shape.NEW_LEADER, true, false),
+                new Planned("kill", 9_000, 10, 5, 0, Shape.ALL_PEERS, false, false),
                 new Planned("partition", 10_000, 4_000, 6, 0, null, false, true)));
 
     RunRecord record =

@@ -1,0 +1,50 @@
+package io.holdfast.chaos.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.chaos.nemesis.Shape;
+import io.holdfast.chaos.plan.FaultPlan;
+import io.holdfast.chaos.plan.FaultPlan.Planned;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RunBudgetTest {
+  private static final long MINUTE = 60_000;
+  private static final Planned KILL = new Planned("kill", 0, 5_000, 1, 0);
+
+  private static RunBudget of(long deadlineSeconds, Planned... faults) {
+    return RunBudget.of(
+        new FaultPlan(List.of(faults)),
+        0,
+        Duration.ofMinutes(1),
+        Duration.ofSeconds(deadlineSeconds),
+        0);
+  }
+
+  @Test
+  void serviceThatFreesLocksLateLeavesLessTimeForFaultsButTheRunEndsNoLater() {
+    assertThat(of(21, KILL).faultsEndMillis()).isEqualTo(198_000);
+    assertThat(of(60, KILL).faultsEndMillis()).isEqualTo(120_000);
+    assertThat(of(60, KILL).locksEndMillis()).isEqualTo(90_000);
+    assertThat(of(3_600, KILL).faultsEndMillis()).isEqualTo(MINUTE / 2);
+    assertThat(of(3_600, KILL).endMillis(0)).isEqualTo(of(21).endMillis(0)).isLessThan(6 * MINUTE);
+  }
+
+  @Test
+  void extensionsDoNotShortenTheEndOfTheRun() {
+    RunBudget budget = of(21, KILL);
+
+    assertThat(budget.endMillis(budget.faultsEndMillis() + MINUTE))
+        .isEqualTo(budget.endMillis(0) + MINUTE);
+  }
+
+  @Test
+  void statedDurationIncludesTheExtensions() {
+    Planned outlasting = new Planned("pause", 0, MINUTE, 1, 0, Shape.LONG, false, false, true);
+
+    assertThat(of(21).notice()).isEqualTo("from now on, the run should take at most 6 min");
+    assertThat(of(21, KILL, KILL).notice()).contains("at most 6 min, or 8 min if");
+    assertThat(of(21, outlasting).longestMillis()).isEqualTo(18 * MINUTE);
+  }
+}
