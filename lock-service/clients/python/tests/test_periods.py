@@ -201,7 +201,7 @@ class PeriodTest(WithService):
         with self.connect() as closing:
             pending: Future[None] = Future()
             result = closing.lock(self.name).once_per(PERIOD).run(lambda _: pending)
-        pending.set_result(None)
+            result.lease.on_lost(lambda _: pending.set_result(None))
         self.assertIsInstance(result.value.exception(TIMEOUT), holdfast.LeaseLostError)
         self.assertEqual(self.job.run(lambda lease: lease.attempt).value, 4)
 
