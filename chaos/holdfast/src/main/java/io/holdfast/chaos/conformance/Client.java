@@ -91,6 +91,11 @@ final class Client {
     }
   }
 
+  /** From now on, {@link #requireNoFailure} ignores the calls so far. */
+  void excuseFailures() {
+    calls.clear();
+  }
+
   Call acquire(long waitMillis) {
     return send(acquiring(waitMillis));
   }

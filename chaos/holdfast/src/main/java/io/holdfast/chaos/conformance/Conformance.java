@@ -36,7 +36,8 @@ public final class Conformance implements AutoCloseable {
               List.of(NonceScenario.SCENARIO, OvertakingScenario.SCENARIO),
               FailoverScenarios.ALL,
               OwnershipScenarios.ALL,
-              PeriodScenarios.ALL)
+              PeriodScenarios.ALL,
+              CleanUpScenario.ALL)
           .flatMap(List::stream)
           .toList();
 

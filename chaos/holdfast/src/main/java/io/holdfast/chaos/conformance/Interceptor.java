@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.driver.Dialect;
 import io.holdfast.chaos.holdfast.StreamDialect;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -19,6 +20,8 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A proxy between a {@link Wire} and the peers that reads the requests of the stream protocol, so
@@ -46,8 +49,12 @@ final class Interceptor {
     }
   }
 
-  /** One connection of the client. Thread-safe. */
-  record Connection(String peer, Socket client, Socket server) {
+  /**
+   * One connection of the client. Thread-safe.
+   *
+   * @param unanswered the ids of the requests whose next response is dropped
+   */
+  record Connection(String peer, Socket client, Socket server, Set<Long> unanswered) {
     void forward(JsonNode request) throws IOException {
       write(server, framed(request));
     }
@@ -116,16 +123,16 @@ final class Interceptor {
     try (Socket server = new Socket(address.getHost(), address.getPort())) {
       server.setTcpNoDelay(true);
       client.setTcpNoDelay(true);
+      Connection connection = new Connection(peer, client, server, ConcurrentHashMap.newKeySet());
       // Whole frames, so that a response of the policy can go between them.
       Dialect.Source answers = new StreamDialect().answers(server.getInputStream(), Map.of());
       start(
           client,
           () -> {
             for (byte[] data = answers.next(); data != null; data = answers.next()) {
-              write(client, data);
+              deliver(data, connection);
             }
           });
-      Connection connection = new Connection(peer, client, server);
       DataInputStream in = new DataInputStream(new BufferedInputStream(client.getInputStream()));
       String head = head(in);
       if (!head.contains("holdfast/1")) {
@@ -156,13 +163,30 @@ final class Interceptor {
 
   private void filterFrames(DataInputStream in, Connection connection) throws IOException {
     while (true) {
-      JsonNode frame = JSON.readTree(in.readNBytes(in.readInt()));
-      for (JsonNode request : frame.isArray() ? frame : JSON.createArrayNode().add(frame)) {
+      for (JsonNode request : messages(in)) {
         if (!connection.client().isOutputShutdown() && policy.passes(request, connection)) {
           connection.forward(request);
         }
       }
     }
+  }
+
+  private static void deliver(byte[] data, Connection connection) throws IOException {
+    if (connection.unanswered().isEmpty()) {
+      write(connection.client(), data);
+      return;
+    }
+    for (JsonNode message : messages(new DataInputStream(new ByteArrayInputStream(data)))) {
+      if (!connection.unanswered().remove(message.path("id").asLong())) {
+        connection.respond(message);
+      }
+    }
+  }
+
+  /** Reads one frame. */
+  private static JsonNode messages(DataInputStream in) throws IOException {
+    JsonNode frame = JSON.readTree(in.readNBytes(in.readInt()));
+    return frame.isArray() ? frame : JSON.createArrayNode().add(frame);
   }
 
   private static byte[] framed(JsonNode message) throws IOException {

@@ -20,7 +20,8 @@ final class OwnershipScenarios {
   static final List<Scenario> ALL =
       List.of(
           Scenario.ofVersion2("shared-session", OwnershipScenarios::sharedSession, "shared"),
-          Scenario.ofVersion2("group-loss", OwnershipScenarios::groupLoss, "acquireAll"));
+          Scenario.ofVersion2("group-loss", OwnershipScenarios::groupLoss, "acquireAll"),
+          Scenario.ofVersion2("close-under-work", OwnershipScenarios::closeUnderWork, "scoped"));
 
   /** It needs the {@link StrictPeer}, so it is played alone. */
   static final Scenario UNCONFIRMED =
@@ -85,6 +86,28 @@ final class OwnershipScenarios {
         "after the loss of one lock, the client released another while the work still ran");
     group.release().fails("lease-lost", false);
     stage.awaitFree("the rest of a group was not released");
+  }
+
+  /** The work outlasts both the call of {@code close} and a TTL. */
+  private static void closeUnderWork(Stage stage) throws IOException, InterruptedException {
+    Client client =
+        stage.client(
+            open -> stage.shortTimeout(open.put("ttlMillis", stage.shortTtl().toMillis())));
+    Call bare = client.anchor();
+    Call work = client.send(client.acquiring(0).put("scoped", true)).granted();
+    Call waiter = client.acquire(NO_BOUND);
+    stage.awaitWaiters(1);
+    client.send(client.own("close")).answer();
+    require(waiter.failure().isPresent(), "a pending acquire succeeded although its client closed");
+    require(work.remainingMillis() == 0, "the work was not told that its client is closed");
+    Stage.await(
+        () -> stage.state().waiting() == 0 && !isHeld(stage.witness(), bare.lock(), bare.token()),
+        "a closed client kept a wait, or a lease without work");
+    if (stage.witness().lock(stage.lock()).tryAcquire(stage.shortTtl()).isPresent()) {
+      throw Violation.unlessSlow("closing the client freed a lock while its work still ran");
+    }
+    work.release();
+    stage.awaitFree("a closed client kept a lock after its work had returned");
   }
 
   /** Too many holds for a list, too many losses for a keep-alive, and no permission to check. */

@@ -181,7 +181,7 @@ final class PeriodScenarios {
   }
 
   /** Asks for an hourly period, counted from noon. */
-  private static Call ask(Client client, int hour, long waitMillis) {
+  static Call ask(Client client, int hour, long waitMillis) {
     Instant start = NOON.plus(Duration.ofHours(hour)).plus(LATE);
     ObjectNode acquire = client.acquiring(waitMillis).put("every", "1h");
     return client.send(acquire.put("atMillis", start.toEpochMilli()));
@@ -205,7 +205,7 @@ final class PeriodScenarios {
     return call;
   }
 
-  private static void awaitOutcome(Stage stage, Outcome expected, String situation)
+  static void awaitOutcome(Stage stage, Outcome expected, String situation)
       throws InterruptedException {
     stage.awaitFree("the lock stayed taken after " + situation);
     Optional<Outcome> recorded =
