@@ -8,6 +8,7 @@ import shlex
 import signal
 import subprocess
 import time
+from collections.abc import Sequence
 from contextlib import suppress
 from datetime import datetime, timezone
 from pathlib import Path
@@ -20,8 +21,8 @@ Process = subprocess.Popen[str]
 
 WORK = "--", "sleep", "0.1"
 
-# Not granted, an unknown outcome, unavailable, skipped, and the end of --max-hold.
-GAVE_UP_CODES = {1, 3, 4, 75, 76, 128 + signal.SIGINT, 128 + signal.SIGTERM}
+# Not granted, an unknown outcome, unavailable, skipped, the end of --max-hold, and a stop signal.
+GAVE_UP_CODES = {1, 3, 4, 75, 76, -signal.SIGINT, -signal.SIGTERM}
 
 
 def has_connected(process: Process) -> bool:
@@ -70,13 +71,16 @@ class Command(Row):
             self.seconds.append(time.monotonic() - connected)
         return [self.finish(process, lock)]
 
-    def start(self, caller: str, lock: str, *options: str) -> Process:
+    def start(
+        self, caller: str, lock: str, *options: str, ttl: str = "1h", work: Sequence[str] = WORK
+    ) -> Process:
         words = [self.name, lock, "--timeout=3s", *options]
-        words += [f"--session={self._sessions[caller]}" if caller in self._sessions else "--ttl=1h"]
+        session = self._sessions.get(caller)
+        words += [f"--session={session}" if session else f"--ttl={ttl}"]
         if self.name == "once":
             period = datetime.fromtimestamp(next(self._periods), timezone.utc)
             words += [f"--period={period.isoformat()}"]
-        return self._holdfast(*words, *(["--json"] if self.name == "acquire" else WORK))
+        return self._holdfast(*words, *(["--json"] if self.name == "acquire" else work))
 
     def finish(self, process: Process, lock: str) -> str:
         """Does what a user would do after the command has exited, and returns its outcome."""

@@ -5,7 +5,9 @@ import signal
 import sys
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from pathlib import Path
 from queue import SimpleQueue
 from types import FrameType
 from typing import Any
@@ -38,6 +40,13 @@ def outcome_of(error: BaseException, way: str | None = None) -> str:
     if isinstance(error, holdfast.DeadlockError):
         return "deadlock"
     return "gave-up" if way and isinstance(error, expected[way]) else repr(error)
+
+
+def writes(file: str) -> Iterator[None]:
+    while not Path(f"{file}.end").exists():
+        with open(file, "a") as lines:
+            lines.write("old\n")
+        yield
 
 
 class Host:
@@ -88,6 +97,12 @@ class Threads(Host):
             signal.setitimer(signal.ITIMER_REAL, 0.0005)
 
     def answer(self, call: Call) -> None:
+        if call.way == "work":
+            with suppress(holdfast.HoldfastError), self.lock(call.outer):
+                for _ in writes(call.first):
+                    self.work()
+            say(call.caller)
+            return
         with self.lock(call.outer):
             if call.way == "cancel":
                 self.is_armed = True
@@ -124,6 +139,14 @@ class Tasks(Host):
         )
 
     async def answer(self, call: Call) -> None:
+        if call.way == "work":
+            with suppress(holdfast.HoldfastError):
+                async with self.lock(call.outer):
+                    for _ in writes(call.first):
+                        with suppress(asyncio.CancelledError):
+                            await asyncio.sleep(WORK_SECONDS)
+            say(call.caller)
+            return
         task = asyncio.current_task()
         assert task
         async with self.lock(call.outer):

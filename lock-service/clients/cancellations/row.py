@@ -10,6 +10,10 @@ A host reads lines, and answers each with one that begins with the same word.
         it takes the chain FIRST and gives up after that time, and then takes the chain SECOND
         without a limit. The answer is CALLER and an outcome for each chain: `done`, `gave-up` or
         `deadlock`. Anything else is a failure.
+    CALLER LOCK work 0 FILE -
+        Work under LOCK that ignores its lease, in a form that shows the work to the client. It
+        appends the line `old` to FILE every WORK_SECONDS until FILE.end exists. The answer is
+        CALLER, however the call ends.
 
 A chain such as `a,b` nests its locks around WORK_SECONDS of work, and `a+b` is a multi-lock. The
 way `cancel` is the language's cancellation, `limit` a time limit of the wait, and `expire` a
@@ -95,18 +99,18 @@ class Host(Row):
         Thread(target=self._read, daemon=True).start()
 
     def begin_round(self) -> None:
-        self._ask("connect")
+        self.ask("connect")
 
     def moment(self, share: float) -> float:
         return share**3 * median(self.seconds[-20:])  # The first steps are the shortest.
 
     def run(self, call: Call) -> list[str]:
         began = time.monotonic()
-        outcomes = self._ask(*call.words())
+        outcomes = self.ask(*call.words())
         self.seconds.append(time.monotonic() - began)
         return outcomes
 
-    def _ask(self, *words: str) -> list[str]:
+    def ask(self, *words: str) -> list[str]:
         assert self._process.stdin
         with self._writing:
             answers = self._answers[words[0]]

@@ -4,6 +4,9 @@ In a round, the callers of each row compete for three locks, and for a fourth th
 throughout. Afterwards nobody may wait for that one, and the rival must get all others. The clients
 still run then, and every TTL is an hour, so only their own withdrawals can have freed the locks.
 
+Then each client is closed under its work, and `lock` and `once` are cut off and suspended; see
+overlaps.py.
+
 A seed repeats the calls and the faults. Its moments scale with the speed of the machine.
 """
 
@@ -20,17 +23,16 @@ from functools import partial
 from itertools import cycle, islice
 from pathlib import Path
 from subprocess import TimeoutExpired
-from typing import Any, TypeVar
+from typing import TypeVar
 
-from cluster import WAIT_SECONDS, Cluster, Processes, ask, until
+from cluster import WAIT_SECONDS, Cluster, Processes, until
 from commands import Command, Process
+from overlaps import close_client, lose_wrapper
+from rival import Rival
 from row import Call, Host, OrderedHost, Row
 
 HERE = Path(__file__).resolve().parent
 R = TypeVar("R", bound=Row)
-
-# How soon after a round everything must be free.
-RIVAL_SECONDS = 10
 
 # For how long the callers run before a fault at most, and after it.
 CALM_SECONDS = 1
@@ -78,38 +80,6 @@ def draw_call(draw: random.Random, row: Row, caller: int, ordered: bool) -> Call
     moment = round(row.moment(draw.random()) * 1e6) + 1
     second = chain(inner, draw.choice([1, 2]) if outer == own else 1)
     return Call(str(caller), f"{row.name}/{outer}", way, moment, first, second)
-
-
-class Rival:
-    """Holds the lock `z` of a row, over HTTP."""
-
-    def __init__(self, row: Row) -> None:
-        self._row = row
-        self._session = self._post("sessions", ttlMillis=3_600_000)["session"]
-        self._acquire("z")
-
-    def waiting(self) -> int:
-        return len(self._row.cluster.ask("GET", f"/v1/locks/{self._row.name}/z")["waiters"])
-
-    def take_all(self) -> None:
-        end = time.monotonic() + RIVAL_SECONDS
-        while count := self.waiting():
-            if time.monotonic() > end:
-                raise AssertionError(f"{count} requests still wait for the rival's lock")
-            time.sleep(0.05)
-        for lock in "a", "b", "c", *(f"own-{it}" for it in range(self._row.callers)):
-            self._acquire(lock)
-        self._row.cluster.ask("DELETE", f"/v1/sessions/{self._session}")
-
-    def _acquire(self, lock: str) -> None:
-        path = f"locks/{self._row.name}/{lock}"
-        terms = {"session": self._session, "requestId": lock, "waitMillis": RIVAL_SECONDS * 1000}
-        if "token" not in (answer := self._post(f"{path}/acquire", **terms)):
-            state = self._row.cluster.ask("GET", f"/v1/{path}")
-            raise AssertionError(f"the rival does not get '{lock}': {answer}; it is {state}")
-
-    def _post(self, path: str, **body: object) -> Any:
-        return ask(list(self._row.cluster.addresses.values()), "POST", f"/v1/{path}", body)
 
 
 @contextmanager
@@ -273,6 +243,12 @@ def main() -> None:
                 play_round(cluster, group, f"{options.seed}.{number}", number % 2 == 0, fault)
         for outage in (False, True) if commands else ():
             stop_waiting(cluster, commands, outage)
+        hosts = [it for it in rows if isinstance(it, Host)]
+        with against_rivals(cluster, hosts, "the close") as rivals:
+            each(hosts, "the close", lambda row: close_client(row, rivals[row]))
+        wrappers = [it for it in commands if it.name != "acquire"]
+        for way in "cut off", "suspended":
+            each(wrappers, f"a wrapper that is {way}", partial(lose_wrapper, way))
         if not report(rows):
             sys.exit(f"cancellations: a row has failed; the logs are in {options.directory}")
 

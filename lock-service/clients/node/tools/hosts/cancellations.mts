@@ -1,5 +1,6 @@
 // A host of ../../../cancellations/row.py, which describes its protocol. Without multi-locks and a
 // maximum hold time, it nests every chain, and takes the way `expire` as `cancel`.
+import { appendFileSync, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
 import {
@@ -33,11 +34,22 @@ async function outcome(chain: string, options: LockOptions): Promise<string> {
   }
 }
 
+async function write(file: string): Promise<void> {
+  while (!existsSync(`${file}.end`)) {
+    appendFileSync(file, "old\n");
+    await setTimeout(5);
+  }
+}
+
 async function answer(line: string): Promise<string> {
   const [key = "", outer, way, microseconds, first = "", second = ""] = line.split(" ");
   if (outer === undefined) {
     await client.close();
     client = connect();
+    return key;
+  }
+  if (way === "work") {
+    await Promise.allSettled([client.withLock(outer, () => write(first))]);
     return key;
   }
   const millis = Math.ceil(Number(microseconds) / 1000);

@@ -1,6 +1,8 @@
 package io.holdfast.cancellations;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 
 import io.holdfast.cancellations.Locking.Terms;
 import io.holdfast.cancellations.Locking.Way;
@@ -14,6 +16,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 
 /** The Java hosts, whose protocol row.py describes. The argument is the name of the row. */
 record Host(Locking locking, PrintStream answers) {
@@ -44,7 +49,8 @@ record Host(Locking locking, PrintStream answers) {
         answers.println(line);
         while ((line = lines.readLine()) != null && line.contains(" ")) {
           String[] words = line.split(" ", -1);
-          new Thread(() -> host.answer(words), "caller-" + words[0]).start();
+          Runnable call = words[2].equals("work") ? () -> host.work(words) : () -> host.answer(words);
+          new Thread(call, "caller-" + words[0]).start();
         }
         host.locking.close();
       }
@@ -59,6 +65,24 @@ record Host(Locking locking, PrintStream answers) {
       case "spring" -> new SpringLocking(client);
       default -> throw new IllegalArgumentException("there is no row " + row);
     };
+  }
+
+  private void work(String[] words) {
+    try {
+      locking.scoped(words[1], () -> write(words[4]));
+      answers.println(words[0]);
+    } catch (Exception failure) {
+      answers.println(words[0] + " " + failure);
+    }
+  }
+
+  private static String write(String file) throws IOException {
+    while (!Files.exists(Path.of(file + ".end"))) {
+      Thread.interrupted();
+      Files.writeString(Path.of(file), "old\n", CREATE, APPEND);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(WORK_MILLIS));
+    }
+    return "done";
   }
 
   private void answer(String[] words) {

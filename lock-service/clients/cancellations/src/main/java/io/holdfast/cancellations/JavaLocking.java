@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -59,6 +60,12 @@ final class JavaLocking {
       } finally {
         CompletableFuture<Void> unused = lease.releaseAsync();
       }
+    }
+
+    @Override
+    public void scoped(String name, Callable<?> work) throws Exception {
+      Runnable task = new FutureTask<>(work);
+      client.lock(name).callAsync(LONG, lease -> CompletableFuture.runAsync(task)).get();
     }
 
     private static <T> T await(CompletableFuture<T> future, Terms terms) throws Exception {

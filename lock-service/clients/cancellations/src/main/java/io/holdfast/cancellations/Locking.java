@@ -30,6 +30,11 @@ interface Locking {
   /** Runs the work on this thread, under one lock or a multi-lock. */
   void under(List<String> names, Terms terms, Callable<?> work) throws Exception;
 
+  /** Runs the work under a lock, in a form that shows it to the client. */
+  default void scoped(String name, Callable<?> work) throws Exception {
+    under(List.of(name), Terms.NEVER, work);
+  }
+
   /** Whether the way {@code CANCEL} interrupts the thread. Otherwise {@link #under} applies it. */
   default boolean isInterruptible() {
     return true;

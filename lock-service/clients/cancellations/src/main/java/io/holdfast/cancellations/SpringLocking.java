@@ -6,6 +6,7 @@ import io.holdfast.spring.HoldfastLock;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 
 /** The row of {@link HoldfastLock}, whose time limits are constants. */
 final class SpringLocking implements Locking {
@@ -32,6 +33,10 @@ final class SpringLocking implements Locking {
   SpringLocking(HoldfastClient client) {
     context.register(HoldfastGuards.class, Guarded.class);
     context.registerBean(HoldfastClient.class, () -> client);
+    // So that the client is closed while a guarded method still runs.
+    DefaultLifecycleProcessor shutdown = new DefaultLifecycleProcessor();
+    shutdown.setTimeoutPerShutdownPhase(100);
+    context.registerBean("lifecycleProcessor", DefaultLifecycleProcessor.class, () -> shutdown);
     context.refresh();
   }
 
