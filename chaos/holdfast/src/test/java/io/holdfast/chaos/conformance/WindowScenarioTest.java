@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class WindowScenarioTest {
@@ -24,7 +25,7 @@ class WindowScenarioTest {
             return responses;
           }
         }) {
-      Connection connection = new Connection("peer", socket, socket);
+      Connection connection = new Connection("peer", socket, socket, Set.of());
       WindowScenario scenario = new WindowScenario();
       assertThat(scenario.passes(request("acquire", 2), connection)).isFalse();
       responses.reset();
