@@ -103,8 +103,11 @@ class CloseTest {
 
   private static void locked(ThreadLock lock, LockedAction<Lease, RuntimeException> work) {
     lock.lock();
-    work.run(lock.lease());
-    lock.unlock();
+    try {
+      work.run(lock.lease());
+    } finally {
+      lock.unlock();
+    }
   }
 
   private void keepsItsLockUntilItReturns(Form form, Session session, Runnable close)

@@ -135,6 +135,9 @@ final class RealTestClient implements TestClient {
 
   @Override
   public CompletableFuture<Void> close() {
-    return dead ? CompletableFuture.completedFuture(null) : client.closeAsync();
+    // Unlike closeAsync, close does not wait for slow work.
+    return dead
+        ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.runAsync(client::close, task -> new Thread(task, "close").start());
   }
 }
