@@ -15,7 +15,7 @@ class CounterTest {
   @Test
   void theCounterIsLinearizable() {
     AtomicInteger counter = new AtomicInteger();
-    Recorder recorder = new Recorder().strict();
+    Recorder recorder = new Recorder();
     recorder.repeat(4, 10_000, (thread, round) -> {
       recorder.call("add", 5, () -> counter.addAndGet(5));
       recorder.call("get", counter::get);

@@ -12,10 +12,7 @@ public class VersionedRegister implements Model<Long> {
     return "versioned-register";
   }
 
-  @Override
-  public boolean usesRecordedValues() {
-    return true;
-  }
+
 
   @Override
   public Long initial() {

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** Turns a judgement into the pass or failure of a test. */
 final class Assertion {
   private static final int OVERLAPPING_MAX = 5;
+  private static final String IN_JAVA =
+      ". In Java, options are ReadOptions, as in withResult(operation, meaning), and models are Models.named(name)";
 
   private final Model<?> model;
   private final Judgement judgement;
@@ -54,7 +56,8 @@ final class Assertion {
         .orElse(Path.of(System.getProperty("java.io.tmpdir")));
   }
 
-  void enforce(Path reports, boolean strict) {
+  /** Throws unless the history is valid, and the test has shown enough. */
+  void enforce(Path reports, boolean needsOverlap) {
     Failure failure = failure();
     if (failure != null) {
       List<String> lines = new ArrayList<>();
@@ -64,20 +67,18 @@ final class Assertion {
       }
       lines.add(failure.headline());
       lines.addAll(explanation());
-      notes.forEach(note -> lines.add("note: " + note));
+      notes.stream()
+          .filter(note -> !failure.headline().contains(note))
+          .forEach(note -> lines.add("note: " + note));
       throw failed(lines, reports, failure);
     }
-    List<String> warnings = new ArrayList<>(exposure.warnings());
-    if (judgement.review().hasUncheckedResults() || judgement.review().warning().isPresent()) {
-      warnings.addAll(notes);
-    }
-    if (strict && !warnings.isEmpty()) {
-      String headline = "the test is strict, and has shown too little: " + exposure.summary();
-      warnings.add(0, headline);
-      throw failed(warnings, reports, new Failure("unchecked", headline));
+    List<String> gaps = new ArrayList<>(exposure.gaps(needsOverlap));
+    if (!gaps.isEmpty()) {
+      String headline = "the test has shown too little: " + exposure.summary();
+      gaps.add(0, headline);
+      throw failed(gaps, reports, new Failure("unchecked", headline));
     }
     System.out.println("assertLinearizable: passed with " + exposure.summary());
-    warnings.forEach(it -> System.err.println("assertLinearizable: warning: " + it));
   }
 
   private AssertionError failed(List<String> lines, Path reports, Failure failure) {
@@ -87,10 +88,7 @@ final class Assertion {
   private @Nullable Failure failure() {
     if (judgement.ambiguity().isPresent()) {
       return new Failure(
-          "ambiguous",
-          "the history is ambiguous: "
-              + judgement.ambiguity().get()
-              + "; state the option with ReadOptions");
+          "ambiguous", "the history is ambiguous: " + judgement.ambiguity().get() + IN_JAVA);
     }
     return switch (judgement.verdict().conclusion()) {
       case INVALID ->
@@ -105,7 +103,11 @@ final class Assertion {
               "the check is undecided; record fewer concurrent calls per key, or raise the limits with CheckOptions");
       case VALID ->
           history.operations().stream().anyMatch(it -> it.outcome() == Outcome.OK)
-              ? null
+              ? judgement
+                  .objection()
+                  .map(
+                      why -> new Failure("unchecked", "the history is unchecked: " + why + IN_JAVA))
+                  .orElse(null)
               : new Failure(
                   "unchecked",
                   "no call succeeded (" + history.size() + " recorded)" + firstError());

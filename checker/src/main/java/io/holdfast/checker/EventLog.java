@@ -41,6 +41,7 @@ final class EventLog {
       entries.push(entry);
     }
     Recorded recorded = new Recorded(new HistoryBuilder(), new TreeMap<>());
+    recorded.history().withoutEchoes();
     entries.forEach(entry -> entry.event().addTo(recorded, entry.timeNanos()));
     return recorded;
   }

@@ -98,21 +98,26 @@ final class Exposure {
                 .collect(Collectors.joining(", ", " (", ")")));
   }
 
-  /** Why the pass may say little. */
-  List<String> warnings() {
-    List<String> warnings = new ArrayList<>(unnamedExceptions());
-    warnings.addAll(functionsWithoutAnswer());
+  /** Why a pass would say too little. */
+  List<String> gaps(boolean needsOverlap) {
+    List<String> gaps = new ArrayList<>(unnamedExceptions());
+    gaps.addAll(functionsWithoutAnswer());
     boolean isScarce =
         overlapped < OVERLAPPED_MIN && (long) overlapped * CALLS_PER_OVERLAP_MAX < answered;
-    if (isScarce && ids().anyMatch(id -> history.process(id) != history.process(0))) {
-      warnings.add(
+    if (needsOverlap
+        && isScarce
+        && ids().anyMatch(id -> history.process(id) != history.process(0))) {
+      gaps.add(
           format(
               "only %,d of %,d answered calls overlapped another of their key, so a race can have"
-                  + " gone unnoticed; let threads share keys, hold no lock around a recorded call,"
-                  + " and run more rounds on at least two processors",
-              overlapped, answered));
+                  + " gone unnoticed; %s, or call allowLittleOverlap() to pass without it",
+              overlapped,
+              answered,
+              Runtime.getRuntime().availableProcessors() < 2
+                  ? "this JVM has one processor, so run the test on two"
+                  : "let threads share keys, hold no lock around a recorded call and run more rounds"));
     }
-    return warnings;
+    return gaps;
   }
 
   private List<String> unnamedExceptions() {
@@ -139,14 +144,14 @@ final class Exposure {
   private List<String> functionsWithoutAnswer() {
     Set<String> settled = new HashSet<>();
     ids().filter(this::isAnswered).mapToObj(history::recordedFunction).forEach(settled::add);
-    List<String> warnings = new ArrayList<>();
+    List<String> gaps = new ArrayList<>();
     for (Operation it : history.operations()) {
       String function = history.recordedFunction(it.id());
       if (it.error() != null && settled.add(function)) {
-        warnings.add("no call of " + function + " succeeded; the first threw " + error(it.id()));
+        gaps.add("no call of " + function + " succeeded; the first threw " + error(it.id()));
       }
     }
-    return warnings;
+    return gaps;
   }
 
   private String error(int id) {

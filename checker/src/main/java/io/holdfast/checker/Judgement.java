@@ -3,35 +3,61 @@ package io.holdfast.checker;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.input.Note;
 import io.holdfast.checker.input.Review;
-import io.holdfast.checker.leases.LeaseUnits;
+import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Verdict;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * The result of checking every reading of a history.
+ * The result of checking a history, which may be no verdict at all.
  *
- * @param verdict that of one reading. If the readings disagree, it is never a valid one
- * @param review the reading that has this verdict, with its notes
- * @param ambiguity if the readings disagree, a sentence that names two of them and their options
- * @param stands whether the verdict counts. If not, the history is too ambiguous to have one
+ * @param verdict that of one reading, for what was checked. It counts only if it {@link #stands}
+ * @param review the reading that has this verdict
+ * @param ambiguity if the verdict depends on something that is not stated, a sentence that names it
+ * @param advice what may explain an invalid verdict, besides the notes of the review
  */
 public record Judgement(
-    Verdict verdict, Review review, Optional<String> ambiguity, boolean stands) {
+    Verdict verdict, Review review, Optional<String> ambiguity, List<Note> advice) {
+  /** Why the verdict does not count, and what to state; empty if it counts. */
+  public Optional<String> objection() {
+    return ambiguity.or(
+        () ->
+            verdict.conclusion() == Conclusion.VALID
+                ? review.unchecked().stream().findFirst()
+                : Optional.empty());
+  }
+
+  /**
+   * Whether the verdict counts: it is not ambiguous, and if it is valid, everything was checked.
+   */
+  public boolean stands() {
+    return objection().isEmpty();
+  }
+
   /**
    * The verdict, if it stands.
    *
    * @throws HistoryException if it does not
    */
   public Verdict verdictOrThrow() {
-    if (!stands) {
-      throw new HistoryException("the history is ambiguous: " + ambiguity.orElse(""));
+    Optional<String> objection = objection();
+    if (objection.isPresent()) {
+      throw new HistoryException(
+          "the history is "
+              + (ambiguity.isPresent() ? "ambiguous: " : "unchecked: ")
+              + objection.get());
     }
     return verdict;
   }
 
-  /** The notes of the review, and how far the verdict relies on expiry, under which units. */
+  /** The notes of the review, and the advice. */
   public List<Note> notes() {
-    return LeaseUnits.notes(review, verdict);
+    return Stream.concat(review.notes().stream(), advice.stream()).toList();
+  }
+
+  /** The same verdict, which does not count for this reason. */
+  public Judgement ambiguous(String reason) {
+    return new Judgement(verdict, review, Optional.of(reason), advice);
   }
 }

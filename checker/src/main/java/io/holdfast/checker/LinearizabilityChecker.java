@@ -45,19 +45,18 @@ public final class LinearizabilityChecker {
   }
 
   /**
-   * Judges the history by the model, after its {@link Review}, which also lists what the model does
-   * not check.
+   * Judges the history by the model, after its {@link Review}.
    *
    * @throws HistoryException if the model does not understand one of its operations, or if the
-   *     history is so {@linkplain #judge ambiguous} that it has no verdict
+   *     verdict does not {@linkplain Judgement#stands stand}
    */
   public <S> Verdict check(Model<S> model, History recorded) {
     return judge(model, recorded, false).verdictOrThrow();
   }
 
   /**
-   * Checks every reading that the history leaves open, such as pairs as keys or as values. Unlike
-   * {@link #check}, it examines a user's model if the history is not valid; see {@link
+   * Also returns a verdict that does not stand, with the reason and the notes. Unlike {@link
+   * #check}, it examines a user's model if the history is not valid; see {@link
    * io.holdfast.checker.verdict.Evidence.Counterexample#blamesModel}.
    *
    * @throws HistoryException if the model does not understand one of its operations
@@ -66,7 +65,7 @@ public final class LinearizabilityChecker {
     return judge(model, recorded, true);
   }
 
-  private Judgement judge(Model<?> model, History recorded, boolean audits) {
+  Judgement judge(Model<?> model, History recorded, boolean audits) {
     Review review = Review.of(model, recorded);
     Deadline deadline = Deadline.after(options.timeLimit(), clock);
     return new Readings(

@@ -63,7 +63,7 @@ public final class Recorder {
     private final Map<Thread, Client> clients = new ConcurrentHashMap<>();
     private final Map<Class<?>, Outcome> outcomes = new ConcurrentHashMap<>();
     private volatile Path reports = Assertion.defaultDirectory();
-    private volatile boolean strict;
+    private volatile boolean needsOverlap = true;
   }
 
   /** Used only by its own thread. */
@@ -121,14 +121,19 @@ public final class Recorder {
     return this;
   }
 
+  /** This recorder, which is always strict. */
+  public Recorder strict() {
+    return this;
+  }
+
   /**
-   * Makes every warning of {@link #assertLinearizable(Model)} a failure. So that a busy machine
-   * does not cause one, a thread of {@link #repeat} that runs alone then waits briefly for another.
+   * Lets {@link #assertLinearizable(Model)} pass although the calls of several threads hardly
+   * overlapped, as on a machine with one processor. Such a test may have missed every race.
    *
    * @return this recorder
    */
-  public Recorder strict() {
-    shared.strict = true;
+  public Recorder allowLittleOverlap() {
+    shared.needsOverlap = false;
     return this;
   }
 
@@ -273,7 +278,7 @@ public final class Recorder {
     Rounds.run(
         threads,
         rounds,
-        shared.strict,
+        shared.needsOverlap,
         (thread, round) -> {
           Client client =
               shared.clients.computeIfAbsent(
@@ -294,13 +299,12 @@ public final class Recorder {
   }
 
   /**
-   * Checks the history so far. A pass prints its figures to standard output, and warnings to
-   * standard error: of exceptions that {@link #onException} has not named, of next to no overlap,
-   * of unchecked results, and of an assumed unit.
+   * Checks the history so far. A pass prints its figures to standard output.
    *
    * @throws AssertionError with the explanation and the path of an HTML report, if the history is
-   *     invalid, undecided or ambiguous, if no call succeeded, or at a warning if the recorder is
-   *     {@link #strict}
+   *     invalid, undecided, ambiguous or unchecked; if a call threw an exception that {@link
+   *     #onException} has not named, or always threw; or if the calls of several threads
+   *     {@linkplain #allowLittleOverlap hardly overlapped}
    * @throws io.holdfast.checker.history.HistoryException if the model does not know an operation
    */
   public void assertLinearizable(Model<?> model) {
@@ -325,6 +329,6 @@ public final class Recorder {
       throw Futures.advised(thrown, history);
     }
     Exposure exposure = new Exposure(history, recorded.exceptions(), model.isPartitionedByKey());
-    new Assertion(model, judgement, history, exposure).enforce(shared.reports, shared.strict);
+    new Assertion(model, judgement, history, exposure).enforce(shared.reports, shared.needsOverlap);
   }
 }

@@ -16,8 +16,8 @@ class ExposureTest extends RecorderFixture {
   private static final Model<Integer> ZERO = Model.of(0, (zero, op) -> Step.expect(op, 0, zero));
 
   @Test
-  void aPassGivesItsFiguresAndNoWarning() {
-    twice(recorder.strict(), "get", () -> 0);
+  void aPassGivesItsFigures() {
+    twice(recorder, "get", () -> 0);
     recorder.call("get", () -> 0);
 
     Printed printed = pass();
@@ -27,7 +27,7 @@ class ExposureTest extends RecorderFixture {
   }
 
   @Test
-  void onlyExceptionsThatTheTestHasNotNamedAreWarnedOf() {
+  void onlyExceptionsThatTheTestHasNotNamedFail() {
     recorder.onException(IOException.class, Outcome.UNKNOWN);
     recorder.onException(TimeoutException.class, Outcome.NOT_DONE);
     twice(recorder, "get", () -> 0);
@@ -35,37 +35,38 @@ class ExposureTest extends RecorderFixture {
     throwing(1, new TimeoutException());
     throwing(2, new NullPointerException("race"));
 
-    Printed printed = pass();
-
-    assertThat(printed.out())
+    String message = failure(ZERO).getMessage();
+    assertThat(message)
         .contains("8 calls", "1 not done, 5 of unknown outcome")
         .contains("(2 java.lang.NullPointerException, 3 java.net.SocketException)");
-    assertThat(printed.err().lines())
+    assertThat(message.lines().filter(line -> line.contains(" threw ")))
         .singleElement()
         .asString()
         .contains("2 of the calls of get threw java.lang.NullPointerException: race");
   }
 
   @Test
-  void aWarningShortensALongException() {
+  void aFailureShortensALongException() {
     twice(recorder, "size", () -> 0);
     throwing(1, new IOException("x".repeat(100_000)));
 
-    assertThat(pass().err()).contains("no call of get succeeded").hasSizeLessThan(1_000);
+    assertThat(failure(ZERO).getMessage())
+        .contains("no call of get succeeded")
+        .hasSizeLessThan(1_500);
   }
 
   @Test
-  void aStrictTestFailsAtAnExceptionThatItHasNotNamed() {
-    twice(recorder.strict(), "get", () -> 0);
+  void waivingOverlapExcusesNoUnnamedException() {
+    twice(recorder.allowLittleOverlap(), "get", () -> 0);
     throwing(1, new NullPointerException());
 
     assertThat(failure(ZERO))
         .isInstanceOf(AssertionError.class)
-        .hasMessageContainingAll("strict", "NullPointerException", "onException", "report: ");
+        .hasMessageContainingAll("too little", "NullPointerException", "onException", "report: ");
   }
 
   @Test
-  void threadsThatTakeTurnsAreWarnedOfOrFail() {
+  void threadsThatTakeTurnsFailUnlessOverlapIsWaived() {
     recorder.repeat(
         3,
         20,
@@ -75,9 +76,10 @@ class ExposureTest extends RecorderFixture {
           }
         });
 
-    assertThat(pass().err()).contains("only 0 of 60 answered calls overlapped");
-    recorder.strict();
-    assertThat(failure(ZERO)).hasMessageContaining("only 0 of 60 answered calls overlapped");
+    assertThat(failure(ZERO))
+        .hasMessageContainingAll("only 0 of 60 answered calls overlapped", "allowLittleOverlap");
+    recorder.allowLittleOverlap();
+    assertThat(pass().out()).contains("60 calls, 0 overlapped");
   }
 
   @Test
@@ -107,26 +109,23 @@ class ExposureTest extends RecorderFixture {
           done.countDown();
         });
 
-    assertThat(pass().err()).contains("only 1 of 52 answered calls overlapped");
+    assertThat(failure(ZERO).getMessage()).contains("only 1 of 52 answered calls overlapped");
   }
 
   @Test
   void aTestWithOneThreadIsNotAskedForOverlap() {
-    recorder.strict().repeat(1, 50, (thread, round) -> recorder.call("get", () -> 0));
+    recorder.repeat(1, 50, (thread, round) -> recorder.call("get", () -> 0));
 
     assertThat(pass().out()).contains("50 calls, 0 overlapped");
   }
 
   @Test
-  void aStrictThreadGoesOnAloneIfTheOthersWaitForIt() {
+  void aThreadGoesOnAloneIfTheOthersWaitForIt() {
     CountDownLatch rounds = new CountDownLatch(30);
-    recorder
-        .strict()
-        .repeat(
-            2,
-            30,
-            (thread, round) ->
-                recorder.run("get", thread == 0 ? rounds::countDown : rounds::await));
+    recorder.repeat(
+        2,
+        30,
+        (thread, round) -> recorder.run("get", thread == 0 ? rounds::countDown : rounds::await));
 
     assertThat(recorder.history().size()).isEqualTo(60);
   }

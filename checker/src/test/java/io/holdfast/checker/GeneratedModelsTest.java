@@ -59,11 +59,6 @@ class GeneratedModelsTest {
     }
 
     @Override
-    public boolean usesRecordedValues() {
-      return true;
-    }
-
-    @Override
     public Integer initial() {
       return 0;
     }
@@ -106,8 +101,10 @@ class GeneratedModelsTest {
               .stream()
               .allMatch(operations -> hasOrder(model, 0, operations));
       Verdict verdict =
-          new LinearizabilityChecker(OPTIONS.withForcedOrder(random.nextBoolean()))
-              .check(model, history);
+          Searched.by(
+              new LinearizabilityChecker(OPTIONS.withForcedOrder(random.nextBoolean())),
+              model,
+              history);
       assertThat(verdict.conclusion())
           .as("seed %d", seed)
           .isEqualTo(truth ? Conclusion.VALID : Conclusion.INVALID);
@@ -146,7 +143,9 @@ class GeneratedModelsTest {
       builder.ok(1, true, time);
     }
     PartitionVerdict verdict =
-        new LinearizabilityChecker(OPTIONS).check(cache, builder.build()).partitions().get(0);
+        Searched.by(new LinearizabilityChecker(OPTIONS), cache, builder.build())
+            .partitions()
+            .get(0);
     assertThat(((Evidence.Counterexample) verdict.evidence()).accused()).isEqualTo(60);
     assertThat(verdict.steps()).isLessThan(100_000);
   }
@@ -197,7 +196,7 @@ class GeneratedModelsTest {
         Model.of(
             0L, (n, op) -> op.function().equals("add") ? Step.to(n + 1) : Step.expect(op, n, n));
     Verdict verdict =
-        new LinearizabilityChecker(OPTIONS).check(counter, unanswered(200, processes, read));
+        Searched.by(new LinearizabilityChecker(OPTIONS), counter, unanswered(200, processes, read));
     assertThat(verdict.conclusion()).isEqualTo(expected);
     assertThat(verdict.partitions().get(0).steps()).isLessThan(1_000);
   }
@@ -212,7 +211,8 @@ class GeneratedModelsTest {
               calls.incrementAndGet();
               return op.isPending() ? Step.to(n + 1) : Step.expect(op, n, n);
             });
-    Verdict verdict = new LinearizabilityChecker(OPTIONS).check(counter, unanswered(500, 2, 501));
+    Verdict verdict =
+        Searched.by(new LinearizabilityChecker(OPTIONS), counter, unanswered(500, 2, 501));
     assertThat(verdict.conclusion()).isEqualTo(Conclusion.INVALID);
     assertThat(calls).hasValueLessThan(5_000);
   }
@@ -260,7 +260,7 @@ class GeneratedModelsTest {
                 op.isPending()
                     ? Step.to(part.apply(op).equals(fourth) ? n + 1 : n)
                     : Step.expect(op, n, n));
-    assertThat(new LinearizabilityChecker(OPTIONS).check(model, history).conclusion())
+    assertThat(Searched.by(new LinearizabilityChecker(OPTIONS), model, history).conclusion())
         .as("by %s", fourth)
         .isEqualTo(Conclusion.VALID);
   }
@@ -285,8 +285,10 @@ class GeneratedModelsTest {
       builder.ok(0, 1 + 5 * i, i);
     }
     Verdict verdict =
-        new LinearizabilityChecker(OPTIONS.withExplanationLimit(Duration.ZERO))
-            .check(model, builder.build());
+        Searched.by(
+            new LinearizabilityChecker(OPTIONS.withExplanationLimit(Duration.ZERO)),
+            model,
+            builder.build());
     assertThat(verdict.conclusion()).isEqualTo(Conclusion.INVALID);
   }
 

@@ -67,8 +67,11 @@ class MetamorphicTest {
         merged = interleave(random, merged, events, part * 1000L);
       }
       Verdict verdict =
-          new LinearizabilityChecker(CheckOptions.defaults().withThreads(2).withFailFast(false))
-              .check(model, rebuild(merged, process -> process));
+          Searched.by(
+              new LinearizabilityChecker(
+                  CheckOptions.defaults().withThreads(2).withFailFast(false)),
+              model,
+              rebuild(merged, process -> process));
       for (int part = 0; part < 3; part++) {
         String key = "key " + part;
         Conclusion found =
@@ -90,7 +93,7 @@ class MetamorphicTest {
             CheckOptions.defaults().withThreads(1).withExplanationLimit(Duration.ofNanos(1)));
     for (long seed = 0; seed < HISTORIES; seed++) {
       History history = RandomHistories.history(name, seed);
-      Verdict verdict = hasty.check(Models.named(name), history);
+      Verdict verdict = Searched.by(hasty, Models.named(name), history);
       if (verdict.partitions().get(0).evidence() instanceof Counterexample why) {
         assertThat(why.summary()).as("seed %d", seed).contains("is impossible");
         assertThat(why.accused()).isNotNegative();
@@ -99,8 +102,8 @@ class MetamorphicTest {
   }
 
   private static Conclusion conclude(Model<?> model, History history) {
-    return new LinearizabilityChecker(CheckOptions.defaults().withThreads(1))
-        .check(model, history)
+    return Searched.by(
+            new LinearizabilityChecker(CheckOptions.defaults().withThreads(1)), model, history)
         .conclusion();
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.holdfast.checker.input.ReadOptions;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Step;
@@ -13,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +24,7 @@ class RecorderMessagesTest {
   private final Recorder recorder = new Recorder();
 
   @Test
-  void callThatAlwaysThrowsIsNamedOnceAlthoughTheHistoryPasses() {
+  void callThatAlwaysThrowsIsNamedOnce() {
     recorder.call("add", 5, () -> 5);
     recorder.repeat(
         1,
@@ -37,7 +36,7 @@ class RecorderMessagesTest {
                   throw new IOException("typo");
                 }));
 
-    assertThat(Printed.by(() -> recorder.assertLinearizable(SUM)).err())
+    assertThat(catchThrowable(() -> recorder.assertLinearizable(SUM)).getMessage())
         .containsOnlyOnce("no call of")
         .contains("bump succeeded", "typo");
   }
@@ -66,17 +65,14 @@ class RecorderMessagesTest {
   }
 
   @Test
-  void lostWriteThatShowsAsNilIsAWarningThatNamesItsOption() {
+  void lostWriteThatShowsAsNilFails() {
     List<?> write = List.of(List.of("w", 1, 2));
     List<?> read = List.of(Arrays.asList("r", 1, null));
     recorder.call("txn", write, () -> write);
     recorder.call("txn", read, () -> read);
     Model<?> model = Models.named("multi-register");
-    ReadOptions strict = new ReadOptions(Optional.empty(), Optional.empty(), Optional.of(true));
 
-    assertThat(Printed.by(() -> recorder.assertLinearizable(model)).err())
-        .contains("is invalid. ReadOptions.strict");
-    assertThatThrownBy(() -> recorder.assertLinearizable(model, CheckOptions.defaults(), strict))
+    assertThatThrownBy(() -> recorder.assertLinearizable(model))
         .hasMessageContaining("not linearizable");
   }
 
@@ -107,5 +103,23 @@ class RecorderMessagesTest {
     assertThat(failure.getSuppressed()[0])
         .hasMessage("recorder-0 has not ended")
         .hasStackTraceContaining("lambda$timeoutShows");
+  }
+
+  @Test
+  void counterThatAlwaysReturnsItsArgumentFails() {
+    recorder.repeat(1, 3, (thread, round) -> recorder.call("add", 1, () -> 1));
+
+    assertThatThrownBy(() -> recorder.assertLinearizable(Models.named("counter")))
+        .hasMessageContainingAll("ambiguous", "add=value", "withResult");
+  }
+
+  @Test
+  void leasesWithoutATtlFail() {
+    recorder.repeat(
+        1, 2, (thread, round) -> recorder.call("tryAcquire", () -> Map.of("token", round + 1)));
+
+    assertThatThrownBy(() -> recorder.assertLinearizable(Models.named("leased-lock")))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("mutual exclusion was not checked");
   }
 }

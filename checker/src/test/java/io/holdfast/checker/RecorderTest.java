@@ -101,8 +101,8 @@ class RecorderTest {
   }
 
   @ParameterizedTest
-  @CsvSource({",", "NOT_DONE,it must return 1", "FAIL,it must succeed"})
-  void anExceptionIsRethrownAndUnknownUnlessStated(
+  @CsvSource({",onException", "UNKNOWN,", "NOT_DONE,it must return 1", "FAIL,it must succeed"})
+  void anExceptionIsRethrownAndHasTheStatedOutcome(
       @Nullable Outcome stated, @Nullable String reason) {
     if (stated != null) {
       recorder.onException(IOException.class, stated).onException(Exception.class, Outcome.UNKNOWN);
@@ -155,6 +155,7 @@ class RecorderTest {
 
   @Test
   void anAmbiguousHistoryFailsUntilTheMeaningIsStated() {
+    recorder.allowLittleOverlap();
     for (int result : new int[] {1, 1, 0}) {
       recorder.repeat(1, 1, (thread, round) -> recorder.call("tryAcquire", () -> result));
     }
@@ -167,6 +168,7 @@ class RecorderTest {
 
   @Test
   void aBuiltInModelChecksEachKeyOfALease() {
+    recorder.allowLittleOverlap();
     recorder.repeat(
         2,
         1,

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.Operation;
-import io.holdfast.checker.input.Review;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Overwriting;
@@ -166,20 +165,6 @@ class TimeLimitTest {
     assertThat(verdict.partitions())
         .extracting(key -> key.evidence().getClass().getSimpleName())
         .containsExactly("Undecided", "Counterexample");
-  }
-
-  @Test
-  void noReadingIsReviewedOnceTheTimeIsUp() {
-    HistoryBuilder builder = new HistoryBuilder();
-    builder.invoke(0, "cas", "", List.of(1, 2), 0);
-    builder.ok(0, 0, 1);
-    Model<?> model = Models.named("cas-register");
-    Review open = Review.of(model, builder.build());
-    assertThat(open.alternatives()).isNotEmpty();
-
-    Judgement late = checker(options(0)).judge(model, open.history());
-    assertThat(late.verdict().conclusion()).isEqualTo(Conclusion.UNKNOWN);
-    assertThat(late.review()).isSameAs(open);
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.holdfast.checker.cli;
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.input.Format;
 import io.holdfast.checker.input.ReadOptions;
-import io.holdfast.checker.input.Units;
 import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
@@ -15,6 +14,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
     usageHelpWidth = 100,
     footer = {
       "",
-      "Exit codes: 0 valid, 1 invalid, 2 bad or ambiguous input, usage or an internal error, 3 unknown.",
+      "Exit codes: 0 valid, 1 invalid, 2 bad, ambiguous or unchecked input or another error, 3 unknown.",
       "With several files the most severe code is returned: 2, then 1, then 3.",
       "",
       "Examples:",
@@ -46,6 +46,22 @@ import picocli.CommandLine.Parameters;
     })
 final class Arguments {
   private static final Pattern BYTES = Pattern.compile("(\\d{1,9})([kmg])");
+  private static final Map<String, TimeUnit> UNITS =
+      Map.of(
+          "ns",
+          TimeUnit.NANOSECONDS,
+          "us",
+          TimeUnit.MICROSECONDS,
+          "ms",
+          TimeUnit.MILLISECONDS,
+          "s",
+          TimeUnit.SECONDS,
+          "min",
+          TimeUnit.MINUTES,
+          "h",
+          TimeUnit.HOURS,
+          "d",
+          TimeUnit.DAYS);
 
   @Parameters(
       paramLabel = "FILE",
@@ -94,22 +110,22 @@ final class Arguments {
       names = "--result",
       paramLabel = "OP=MEANING",
       description =
-          "What the results of an operation mean, as in put=previous; detected if omitted. One of"
+          "What the results of an operation mean, as in put=previous. One of"
               + " status, echo, value, previous, existed, ignored. Repeatable.")
   List<String> results = new ArrayList<>();
 
   @Option(
       names = "--ttl-unit",
       paramLabel = "UNIT",
-      description = "Unit of a ttl that is a bare number: ns, us, ms, s or min. Default ms.")
+      description = "Unit of a ttl that is a bare number: ns, us, ms, s or min.")
   @Nullable String ttlUnit;
 
   @Option(
       names = "--time-unit",
       paramLabel = "UNIT",
       description =
-          "Unit of the history's times, unless the file names it: ns, us, ms or s. Default ns,"
-              + " or s in records with fractions.")
+          "Unit of the history's times, unless the file names it: ns, us, ms or s. Default ns"
+              + " in events; leased-lock needs it for records.")
   @Nullable String timeUnit;
 
   @Option(
@@ -125,20 +141,23 @@ final class Arguments {
   boolean join;
 
   @Option(
-      names = "--strict-results",
-      description =
-          "For CI: infer no meaning of results from their values, and exit with 2 if a result is"
-              + " unchecked or the history is ambiguous. Includes --strict.")
-  boolean strictResults;
+      names = "--no-join",
+      description = "Check the files separately, although each has only one client.")
+  boolean notJoined;
 
   @Option(
-      names = "--strict",
-      description =
-          "Check reads of nil and failures without an error. Default in all formats"
-              + " but Jepsen's.")
+      names = "--ignore-column",
+      paramLabel = "NAME",
+      description = "A column of records that has no effect on the verdict. Repeatable.")
+  List<String> ignoredColumns = new ArrayList<>();
+
+  /** Both ask for what is always so. */
+  @Option(
+      names = {"--strict", "--strict-results"},
+      hidden = true)
   boolean strict;
 
-  @Option(names = "--no-strict", description = "Ignore them, as Knossos does.")
+  @Option(names = "--no-strict", hidden = true)
   boolean notStrict;
 
   @Option(
@@ -214,7 +233,18 @@ final class Arguments {
    * @throws IllegalArgumentException when the value of an option is wrong
    */
   static Arguments parse(String... words) {
-    Arguments arguments = PlainWords.read(words).orElseGet(() -> byPicocli(words));
+    Arguments arguments = new Arguments();
+    // These converters are loaded by reflection, and no option needs them.
+    System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+    new CommandLine(arguments)
+        .setExpandAtFiles(false)
+        .setOverwrittenOptionsAllowed(true)
+        .parseArgs(words);
+    if (arguments.notStrict) {
+      throw new IllegalArgumentException(
+          "--no-strict is not supported: reads of nil and failures are always checked. Record an operation that observed nothing as fail with an error");
+    }
+    either("join", arguments.join, arguments.notJoined);
     if (arguments.model != null) {
       arguments.namedModel =
           Optional.of(
@@ -232,17 +262,6 @@ final class Arguments {
     return arguments;
   }
 
-  static Arguments byPicocli(String... words) {
-    Arguments arguments = new Arguments();
-    // These converters are loaded by reflection, and no option needs them.
-    System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
-    new CommandLine(arguments)
-        .setExpandAtFiles(false)
-        .setOverwrittenOptionsAllowed(true)
-        .parseArgs(words);
-    return arguments;
-  }
-
   static String usage() {
     StringBuilder models = new StringBuilder("Models:");
     for (int i = 0; i < Models.NAMES.size(); i++) {
@@ -254,14 +273,16 @@ final class Arguments {
   }
 
   ReadOptions readOptions() {
-    if (strictResults && notStrict) {
-      throw new IllegalArgumentException("--strict-results and --no-strict are mutually exclusive");
-    }
     ReadOptions options =
-        new ReadOptions(
-            Optional.ofNullable(format).map(Arguments::format),
-            either("independent", independent, notIndependent),
-            either("strict", strict || strictResults, notStrict));
+        either("independent", independent, notIndependent)
+            .map(ReadOptions.defaults()::withIndependent)
+            .orElse(ReadOptions.defaults());
+    if (format != null) {
+      options = options.withFormat(format(format));
+    }
+    for (String column : ignoredColumns) {
+      options = options.withIgnoredColumn(column);
+    }
     for (String result : results) {
       String[] parts = result.split("=", -1);
       if (parts.length != 2 || !Functions.names().contains(Functions.usual(parts[0]))) {
@@ -281,7 +302,7 @@ final class Arguments {
     if (timeUnit != null) {
       options = options.withTimeUnit(unit("--time-unit", timeUnit));
     }
-    return (strictResults ? options.withoutInference() : options).withClientOrder(clientOrder);
+    return options.withClientOrder(clientOrder);
   }
 
   CheckOptions checkOptions() {
@@ -319,7 +340,7 @@ final class Arguments {
 
   private static TimeUnit unit(String option, String text) {
     for (TimeUnit unit : TimeUnit.values()) {
-      if (text.equals(Units.symbol(unit)) || text.equalsIgnoreCase(unit.name())) {
+      if (unit == UNITS.get(text) || text.equalsIgnoreCase(unit.name())) {
         return unit;
       }
     }

@@ -8,7 +8,6 @@ import io.holdfast.checker.input.HistoryReader;
 import io.holdfast.checker.input.InputException;
 import io.holdfast.checker.input.Note;
 import io.holdfast.checker.input.ReadOptions;
-import io.holdfast.checker.input.Review;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.report.HtmlReport;
@@ -32,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -59,6 +57,9 @@ public final class CheckCommand {
 
   /** With {@code --join}, the files of the one history. */
   private List<Path> joined = List.of();
+
+  /** How many of the named files have only one client. */
+  private int filesOfOneClient;
 
   private Arguments arguments = new Arguments();
   private CheckOptions options = CheckOptions.defaults();
@@ -131,6 +132,11 @@ public final class CheckCommand {
     for (int i = 0; i < histories.size(); i++) {
       checkGuarded(histories.get(i), reports.isEmpty() ? null : reports.get(i));
     }
+    if (histories.size() > 1 && filesOfOneClient == histories.size() && !arguments.notJoined) {
+      fail(
+          histories.get(0),
+          "each file has only one client, so no operations of different clients were compared; pass --join if they are the clients of one run, or --no-join if not");
+    }
     return finish();
   }
 
@@ -190,10 +196,9 @@ public final class CheckCommand {
     History history = judgement.review().history();
     List<Note> notes = new ArrayList<>(judgement.notes());
     notes.addAll(outcome.notes());
-    advice(file, model, history, verdict).ifPresent(notes::add);
-    // A refusal alone can prove a history invalid.
-    notes.removeIf(
-        note -> note.kind() == Note.Kind.NO_EFFECT && verdict.conclusion() == Conclusion.INVALID);
+    if (judgement.review().isOfOneClient() && !runs.contains(file)) {
+      filesOfOneClient++;
+    }
     boolean unchecked = judgement.review().hasUncheckedResults();
     Checked.Basis basis =
         new Checked.Basis(
@@ -204,38 +209,16 @@ public final class CheckCommand {
             notes,
             unchecked);
     String ambiguity = judgement.ambiguity().orElse("");
-    boolean doubtful =
-        !ambiguity.isEmpty() || (unchecked && verdict.conclusion() == Conclusion.VALID);
-    boolean stands = judgement.stands() && !(arguments.strictResults && doubtful);
+    boolean stands = judgement.stands();
     Checked result = new Checked(name(file), basis, took, verdict, ambiguity, stands);
     record(result);
-    if (arguments.strict && stands && unchecked && verdict.conclusion() == Conclusion.VALID) {
-      err.println(
-          result.file() + ": warning: " + Checked.UNCHECKED + ", which --strict-results refuses");
-    }
+
     if (!stands) {
       failures.add(new Failure(result.file(), result.file() + ": " + result.objection()));
     }
     if (report != null) {
       writeReport(report, result, model, history);
     }
-  }
-
-  /** One of several files may lack what the others recorded; a single one, its initial value. */
-  private Optional<Note> advice(Path file, Model<?> model, History history, Verdict verdict) {
-    Optional<Note> initial = InitialValue.note(model, history, verdict);
-    boolean amongOthers = arguments.paths.size() > 1 && !arguments.join && !runs.contains(file);
-    if (amongOthers
-        && (initial.isPresent()
-            || IntStream.range(0, history.size())
-                .allMatch(id -> history.process(id) == history.process(0)))) {
-      return Optional.of(
-          new Note(
-              Note.Kind.SEPARATE_FILES,
-              1,
-              "each file is checked as a history of its own; if the files are the clients of one run, pass --join"));
-    }
-    return initial;
   }
 
   /** What outputs call the history that begins with this file. */
@@ -300,10 +283,7 @@ public final class CheckCommand {
           guess == null
               ? List.of(arguments.namedModel.orElseThrow())
               : guess.names().stream().<Model<?>>map(Models::named).toList();
-      if (Review.of(models.get(0), reading.history()).alternatives().isEmpty()) {
-        // Otherwise the first line may have to name an ambiguity.
-        announce(file, reading, models);
-      }
+      announce(file, reading, models);
       return new Candidates(options.withProgress(progress), reading.history())
           .judge(models, guess == null ? List.of() : guess.notes());
     } catch (HistoryException e) {
@@ -423,8 +403,7 @@ public final class CheckCommand {
         return ERROR;
       }
     } else if (checked.size() > 1 && failures.isEmpty()) {
-      boolean unchecked = checked.stream().anyMatch(each -> each.basis().unchecked());
-      out.println(overall.word() + "  overall" + (unchecked ? "; " + Checked.UNCHECKED : ""));
+      out.println(overall.word() + "  overall");
     }
     if (!failures.isEmpty()) {
       return ERROR;

@@ -15,33 +15,21 @@ import java.util.List;
  * @param basis what the verdict rests on
  * @param reading time that reading took
  * @param verdict the verdict
- * @param ambiguity the readings that disagree; empty if none do
- * @param stands whether the verdict counts, instead of being that of one reading only, or one that
- *     {@code --strict-results} does not accept
+ * @param ambiguity what the verdict depends on; empty if it is not ambiguous
+ * @param stands whether the verdict counts, which it does not if it is ambiguous, or valid but
+ *     unchecked
  */
 record Checked(
     String file, Basis basis, Duration reading, Verdict verdict, String ambiguity, boolean stands) {
-  static final String UNCHECKED = "some results were not checked";
 
   /** The conclusion in one word, which heads the text and the report. */
   String word() {
     return !ambiguity.isEmpty() ? "ambiguous" : stands ? verdict.conclusion().word() : "unchecked";
   }
 
-  /**
-   * The conclusion for programs. An ambiguous history has that of its exit code, if it is not 2.
-   */
-  String conclusion() {
-    return stands ? verdict.conclusion().word() : word();
-  }
-
   /** Why the verdict does not stand. */
   String objection() {
-    return word()
-        + ": "
-        + (ambiguity.isEmpty()
-            ? UNCHECKED + ", which --strict-results does not accept"
-            : ambiguity);
+    return word() + ": " + (ambiguity.isEmpty() ? basis.notes().get(0).text() : ambiguity);
   }
 
   /**
@@ -52,7 +40,7 @@ record Checked(
    * @param modelGuessed whether the model was guessed
    * @param counts how many operations there are, and how many of them count
    * @param notes what reading ignored or assumed
-   * @param unchecked whether a note names results that were not checked
+   * @param unchecked whether the first notes name something that was not checked
    */
   record Basis(
       String format,

@@ -59,7 +59,7 @@ final class JsonOutput {
       throws IOException {
     json.writeStartObject();
     json.writeStringField("file", checked.file());
-    json.writeStringField("conclusion", checked.conclusion());
+    json.writeStringField("conclusion", checked.word());
     json.writeBooleanField("unchecked", checked.basis().unchecked());
     if (!checked.ambiguity().isEmpty()) {
       json.writeStringField("ambiguity", checked.ambiguity());

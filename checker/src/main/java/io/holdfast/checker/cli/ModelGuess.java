@@ -1,19 +1,16 @@
 package io.holdfast.checker.cli;
 
 import io.holdfast.checker.history.History;
-import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.HistoryReader;
 import io.holdfast.checker.input.InputException;
 import io.holdfast.checker.input.Note;
-import io.holdfast.checker.input.Review;
 import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.Models;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 
 /**
  * The models for a history when none is named.
@@ -28,7 +25,7 @@ record ModelGuess(List<String> names, List<Note> notes) {
   /**
    * Guesses from the history and from how it was written.
    *
-   * @throws InputException if no model fits, or the one that fits would miss falling tokens
+   * @throws InputException if no model fits
    */
   static ModelGuess of(String file, HistoryReader.Reading reading) {
     History history = reading.history();
@@ -48,24 +45,7 @@ record ModelGuess(List<String> names, List<Note> notes) {
               + ", or load your own model with --model-path");
     }
     String name = guess.get(0);
-    if (name.equals("leased-lock")
-        && guess.size() > 1
-        && (Review.of(Models.named(name), history).isTokenless() || hasTtlInResults(history))) {
-      guess = List.of(name);
-    }
-    for (Note note : reading.notes()) {
-      if (note.kind() == Note.Kind.POSSIBLE_TOKENS
-          && (name.endsWith("mutex") || name.endsWith(":tokenless"))) {
-        throw new InputException(
-            file,
-            0,
-            0,
-            "the values of acquire are not understood: "
-                + note.text()
-                + "; otherwise use --model "
-                + name);
-      }
-    }
+
     String plain = guess.stream().filter(REENTRANT::containsKey).findFirst().orElse("");
     String reentrant = REENTRANT.get(plain);
     int again = reentrant == null ? -1 : firstReentry(history);
@@ -86,13 +66,6 @@ record ModelGuess(List<String> names, List<Note> notes) {
     List<String> names = new ArrayList<>(guess);
     names.add(fences ? 0 : 1, reentrant);
     return new ModelGuess(names, List.of(new Note(Note.Kind.REENTRY, 1, text)));
-  }
-
-  /** Reading for leases has copied the TTLs of requests to the results, so it is undone first. */
-  private static boolean hasTtlInResults(History leased) {
-    History history = Review.of(Models.named("fenced-lock"), leased).history();
-    return IntStream.range(0, history.size())
-        .anyMatch(id -> history.outputTtlMillis(id) != LockValue.NONE);
   }
 
   /** The first grant to a process that holds the lock under the same token or none; or -1. */

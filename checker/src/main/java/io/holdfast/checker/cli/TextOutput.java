@@ -37,18 +37,13 @@ final class TextOutput {
             + ", read in "
             + millis(checked.reading().toNanos())
             + ", checked in "
-            + millis(verdict.elapsed().toNanos())
-            + (basis.unchecked() ? "; " + Checked.UNCHECKED : "");
+            + millis(verdict.elapsed().toNanos());
     if (checked.ambiguity().isEmpty()) {
       String gap = " ".repeat(Math.max(2, FILE_COLUMN - checked.word().length()));
       lines.add(checked.word() + gap + checked.file() + (read ? figures : ""));
     } else {
       lines.add(checked.word() + "  " + checked.file() + ": " + checked.ambiguity());
-      lines.add(
-          "  under the "
-              + (verdict.conclusion() == Conclusion.UNKNOWN ? "undecided" : "second")
-              + " reading"
-              + figures);
+      lines.add("  as declared" + figures);
     }
     verdict.partitions().stream()
         .filter(partition -> partition.conclusion() != Conclusion.VALID)
@@ -66,10 +61,9 @@ final class TextOutput {
               + basis.counts().text());
     }
     for (Note note : basis.notes()) {
-      if (note.kind() == Note.Kind.ASSUMED_TTL_UNIT || note.kind() == Note.Kind.SKIPPED_NIL) {
-        lines.add(1, "  warning: " + note.text());
-      } else {
-        lines.add("  note: " + note.text());
+      if (!note.text().equals(checked.ambiguity())) {
+        lines.add(
+            (note.kind() == Note.Kind.UNCHECKED ? "  not checked: " : "  note: ") + note.text());
       }
     }
     lines.replaceAll(TextOutput::masked);

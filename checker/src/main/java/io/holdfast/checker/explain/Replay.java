@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Runs a model over operations in a given order: simple enough to be trusted as the judge of orders
@@ -26,6 +28,7 @@ import java.util.stream.Collectors;
  */
 public final class Replay<S> {
   private static final int REFUSALS_MAX = 64;
+  private static final int LEGAL_MAX = 3;
 
   private final Model<S> model;
 
@@ -233,22 +236,30 @@ public final class Replay<S> {
     for (int id : order) {
       placed[placeOf(id, ids)] = true;
     }
-    List<Refusal> refusals = new ArrayList<>();
-    for (int place = 0; place < ids.length; place++) {
-      int id = ids[place];
-      if (refusals.size() == REFUSALS_MAX || history.invokedAt(id) > position) {
-        break;
-      }
-      Operation operation = history.operation(id);
-      if (!placed[place] && counts(model, operation)) {
-        String reason =
-            refusal(operation)
-                .map(Step.Refused::reason)
-                .orElse("it is legal here, but a later operation would then be illegal");
-        refusals.add(new Refusal(id, reason));
-      }
+    return refusals(
+        IntStream.range(0, ids.length)
+            .takeWhile(place -> history.invokedAt(ids[place]) <= position)
+            .filter(place -> !placed[place])
+            .mapToObj(place -> history.operation(ids[place]))
+            .filter(operation -> counts(model, operation))
+            .toList());
+  }
+
+  /** Why none of these operations can come next: the illegal ones, and then a few legal ones. */
+  public List<Refusal> refusals(List<Operation> candidates) {
+    List<Refusal> illegal = new ArrayList<>();
+    List<Refusal> legal = new ArrayList<>();
+    for (int i = 0; i < candidates.size() && illegal.size() < REFUSALS_MAX; i++) {
+      int id = candidates.get(i).id();
+      refusal(candidates.get(i))
+          .ifPresentOrElse(
+              why -> illegal.add(new Refusal(id, why.reason())),
+              () ->
+                  legal.add(
+                      new Refusal(
+                          id, "it is legal here, but a later operation would then be illegal")));
     }
-    return refusals;
+    return Stream.concat(illegal.stream(), legal.stream().limit(LEGAL_MAX)).toList();
   }
 
   /** The state in words, or several if the model allows them. */

@@ -75,11 +75,6 @@ public final class Draft {
     return builder.returnedLines[id];
   }
 
-  /** Whether the first operation returned before the second was invoked. */
-  public boolean precedes(int first, int second) {
-    return builder.returnedAt[first] < builder.invokedAt[second];
-  }
-
   /** Replaces the value of its invocation. */
   public void setInput(int id, @Nullable Object value) {
     builder.own(Column.INPUTS);
@@ -92,13 +87,6 @@ public final class Draft {
     builder.own(Column.OUTPUTS);
     slot.set(value);
     builder.outputs.set(id, slot);
-  }
-
-  /** Makes a completed operation {@link Outcome#NOT_DONE}, so that it is not judged. */
-  public void dismiss(int id) {
-    builder.own(Column.OUTCOMES);
-    builder.outcomes[id] =
-        outcome(id) == Outcome.FAIL ? HistoryBuilder.DISMISSED_FAILURE : HistoryBuilder.NOT_DONE;
   }
 
   /** Makes a completed operation a failure without an output. */

@@ -81,19 +81,14 @@ public final class History {
         .map(zero -> DateTimeFormatter.ISO_DATE_TIME.format(zero.plus(nanos, ChronoUnit.NANOS)));
   }
 
-  /** Whether a read of {@code null} in a transaction is an observation rather than a wildcard. */
-  public boolean checksNilInTransactions() {
-    return columns.checksNilInTransactions;
+  /** Whether a completion may repeat the value of its invocation, as in Jepsen. */
+  public boolean hasEchoes() {
+    return columns.hasEchoes;
   }
 
   /** Whether every value is a {@link LockValue} or {@code null}. */
   public boolean hasOnlyLockValues() {
     return columns.inputs.hasOnlyLockValues() && columns.outputs.hasOnlyLockValues();
-  }
-
-  /** Whether the operation was recorded as a failure, which the rules of its format ignore. */
-  public boolean isDismissedFailure(int id) {
-    return columns.outcomes[id] == HistoryBuilder.DISMISSED_FAILURE;
   }
 
   /** How many operations there are. */

@@ -24,15 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryBuilder {
   /** The outcomes, each at the place that is its code in the column. */
-  static final Outcome[] OUTCOMES = {
-    Outcome.UNKNOWN, Outcome.OK, Outcome.FAIL, Outcome.NOT_DONE, Outcome.NOT_DONE
-  };
+  static final Outcome[] OUTCOMES = {Outcome.UNKNOWN, Outcome.OK, Outcome.FAIL, Outcome.NOT_DONE};
 
   private static final byte UNKNOWN = 0;
   private static final byte OK = 1;
   private static final byte FAIL = 2;
-  static final byte NOT_DONE = 3;
-  static final byte DISMISSED_FAILURE = 4;
+  private static final byte NOT_DONE = 3;
 
   /** Processes from 0 to this are looked up in an array, others in a map. */
   private static final int DENSE_PROCESSES = 1 << 16;
@@ -68,7 +65,7 @@ public final class HistoryBuilder {
   /** Whether some events had earlier times than those recorded before them. */
   boolean disordered;
 
-  boolean checksNilInTransactions;
+  boolean hasEchoes = true;
   @Nullable Temporal timeZero;
 
   /** The columns that still belong to a history. */
@@ -109,7 +106,7 @@ public final class HistoryBuilder {
     nullResults = from.derived ? from.nullResults : (BitSet) from.nullResults.clone();
     timed = from.timed;
     disordered = from.disordered;
-    checksNilInTransactions = from.checksNilInTransactions;
+    hasEchoes = from.hasEchoes;
     timeZero = from.timeZero;
     functions = from.functions;
     recordedFunctions = from.recordedFunctions;
@@ -128,9 +125,11 @@ public final class HistoryBuilder {
     toleratesDisorder = true;
   }
 
-  /** Makes a read of {@code null} in a transaction an observation instead of a wildcard. */
-  public void checkNilInTransactions() {
-    checksNilInTransactions = true;
+  /**
+   * States that results are what calls returned, so that one that equals its request is no echo.
+   */
+  public void withoutEchoes() {
+    hasEchoes = false;
   }
 
   /**

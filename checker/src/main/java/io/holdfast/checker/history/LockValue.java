@@ -1,6 +1,8 @@
 package io.holdfast.checker.history;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +67,18 @@ public record LockValue(
       default ->
           throw new IllegalArgumentException("field " + name + "; expected one of " + FIELDS);
     };
+  }
+
+  /** The fields that were given, by their names. */
+  public Map<String, Object> asMap() {
+    Map<String, Object> map = new LinkedHashMap<>();
+    for (String name : FIELDS) {
+      Object value = field(name);
+      if (value != null) {
+        map.put(name, value);
+      }
+    }
+    return map;
   }
 
   private static @Nullable Long given(long number) {

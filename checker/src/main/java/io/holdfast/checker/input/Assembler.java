@@ -3,6 +3,8 @@ package io.holdfast.checker.input;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.input.Note.Kind;
+import io.holdfast.checker.input.format.Row;
+import io.holdfast.checker.input.format.Rows;
 import java.util.BitSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * in each. The first row of a client decides whether rows are events or records of whole
  * operations.
  */
-final class Assembler {
+final class Assembler implements Rows {
   private final String file;
   private final Format format;
   private final Recording recording;
@@ -37,18 +39,14 @@ final class Assembler {
           case JSON_LINES, CSV -> false;
           case EDN, KV_LOG, JEPSEN_LOG, JEPSEN_TEXT, JSON_ARRAY -> true;
         };
-    follow(jepsen ? Rules.KNOSSOS : Rules.STRICT);
-    if (options.strict().orElse(false)) {
-      builder.checkNilInTransactions();
-    }
+
     events = new Events(builder, recording, jepsen);
     records = new Records(builder, recording, byKey);
   }
 
-  /** Sets the rules that hold unless the options say otherwise. */
-  void follow(Rules usual) {
-    recording.rules =
-        recording.options.strict().map(is -> is ? Rules.STRICT : Rules.KNOSSOS).orElse(usual);
+  @Override
+  public void oldLog() {
+    recording.isOldLog = true;
   }
 
   /** Whether the line was found to hold no operation. */
@@ -56,19 +54,20 @@ final class Assembler {
     return skipped.get(line);
   }
 
-  /** Says that the line is a mark, whose text has no effect on the verdict. */
-  void annotates(int line) {
+  @Override
+  public void annotates(int line) {
     skipped.set(line);
   }
 
-  void skipLine(int line) {
+  @Override
+  public void skipLine(int line) {
     skipped.set(line);
     recording.notes.add(Kind.OTHER_LINES, line);
   }
 
-  /** Notes that every dot in a time may be a thousands separator. */
-  void groupedTimes(int line) {
-    recording.notes.add(Kind.GROUPED_TIMES, line);
+  @Override
+  public void groupedTimes(int line) {
+    recording.groupedTimesLine = line;
   }
 
   /** Notes that the file does not end with a line break. */
@@ -76,7 +75,8 @@ final class Assembler {
     recording.notes.add(Kind.UNTERMINATED, 0);
   }
 
-  InputException problem(int line, int column, String text) {
+  @Override
+  public InputException problem(int line, int column, String text) {
     return new InputException(file, line, column, text);
   }
 
@@ -98,7 +98,8 @@ final class Assembler {
     return recording.notes;
   }
 
-  void add(Row row) {
+  @Override
+  public void add(Row row) {
     if (diverted != null) {
       diverted.accept(row);
       return;
@@ -115,7 +116,7 @@ final class Assembler {
     try {
       if (!decided && records.recognizes(row)) {
         recording.records = true;
-        follow(Rules.STRICT);
+        builder.withoutEchoes();
       }
       if (recording.records) {
         records.add(row);
@@ -142,5 +143,9 @@ final class Assembler {
           Kind.TIMES, 0, "timestamps sometimes run backwards; the order in the file is used");
     }
     return recording;
+  }
+
+  int groupedTimesLine() {
+    return recording.groupedTimesLine;
   }
 }

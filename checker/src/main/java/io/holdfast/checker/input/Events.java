@@ -2,12 +2,14 @@ package io.holdfast.checker.input;
 
 import static io.holdfast.checker.history.LockValue.NONE;
 
-import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Literal;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.ValueSlot;
+import io.holdfast.checker.history.Values;
+import io.holdfast.checker.input.format.Field;
+import io.holdfast.checker.input.format.Row;
 import io.holdfast.checker.model.Functions;
 import java.math.BigDecimal;
 import java.util.HashMap;
@@ -87,8 +89,7 @@ final class Events {
     String further = fields.further(notes);
     if (further != null) {
       builder.detail(id, further);
-      recording.keepBeside(
-          id, recording.readBeside(builder.draft().function(id), fields, row.line));
+      recording.keepLockFields(id, recording.lockFieldsOf(fields));
     }
   }
 
@@ -147,11 +148,7 @@ final class Events {
     slot.setParsed(fields.recorded(Field.VALUE));
     int named = function == null || fits ? -1 : builder.functionId(function);
     int id = builder.complete(process, told, named, slot, time);
-    if (told == Outcome.UNKNOWN) {
-      Draft draft = builder.draft();
-      UnusedFields.noteUnanswered(
-          notes, draft.function(id), draft.input(id), fields.recorded(Field.VALUE));
-    }
+
     if (error != null) {
       builder.error(
           id, errors.size() < ERRORS_MAX ? errors.computeIfAbsent(error, same -> same) : error);

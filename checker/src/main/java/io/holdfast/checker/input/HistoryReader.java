@@ -2,6 +2,13 @@ package io.holdfast.checker.input;
 
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.Values;
+import io.holdfast.checker.input.format.CsvReader;
+import io.holdfast.checker.input.format.Decoded;
+import io.holdfast.checker.input.format.EdnReader;
+import io.holdfast.checker.input.format.JepsenLogReader;
+import io.holdfast.checker.input.format.JsonReader;
+import io.holdfast.checker.input.format.TextInput;
 import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
@@ -60,7 +67,8 @@ public final class HistoryReader {
    * @throws InputException when the file cannot be read or is no history
    */
   public static Reading read(Path file, Optional<Format> format) {
-    return readFile(file, new ReadOptions(format, Optional.empty(), Optional.empty()));
+    return readFile(
+        file, format.map(ReadOptions.defaults()::withFormat).orElse(ReadOptions.defaults()));
   }
 
   /**
@@ -92,10 +100,10 @@ public final class HistoryReader {
   }
 
   /**
-   * Reads the stream to its end. It may be closed afterwards. Operations keep their names, and
-   * those with well-known names are interpreted by them. A model that judges the history starts
-   * again from what was recorded. The notes are those for the model that {@link Models#guess}
-   * finds.
+   * Reads the stream to its end. It may be closed afterwards. Operations keep their names and
+   * results, values are in normal form, and those of locks are {@link
+   * io.holdfast.checker.history.LockValue}s. A model that judges the history starts again from what
+   * was recorded.
    *
    * @param name stands for the stream in messages
    * @throws InputException when the stream cannot be read or is no history
@@ -105,16 +113,10 @@ public final class HistoryReader {
         name,
         () -> {
           Recording recording = parse(name, in, options, true);
-          Pass own = new Pass(recording);
-          History history = ReleasedForm.of(own, UnaryOperator.identity());
-          List<Note> notes = own.notes.all();
-          try {
-            notes = review(recording, Optional.empty()).map(Review::notes).orElse(notes);
-          } catch (HistoryException onlyForTheGuess) {
-            // The check rejects it if the caller's model does too.
-
-          }
-          return new Reading(history, Objects.requireNonNull(recording.format), notes);
+          Arrangement arrangement = new Arrangement(recording, options);
+          History history = arrangement.withoutModel(UnaryOperator.identity());
+          return new Reading(
+              history, Objects.requireNonNull(recording.format), arrangement.notes.all());
         });
   }
 
@@ -162,16 +164,17 @@ public final class HistoryReader {
     return review(recording, model)
         .map(review -> new Reading(review.history(), format, review.notes()))
         .orElseGet(
-            () -> new Reading(recording.apply(Functions::usual), format, recording.notes.all()));
+            () ->
+                new Reading(
+                    recording.apply(Functions::usual).withSource(recording),
+                    format,
+                    recording.notes.all()));
   }
 
   /** A guessed model gets the same history as if it had been named. */
   private static Optional<Review> review(Recording recording, Optional<Model<?>> named) {
     return named
-        .or(
-            () ->
-                Models.guess(Review.arranged(new Pass(recording), Functions::usual, 0))
-                    .map(Models::named))
+        .or(() -> Models.guess(recording.apply(Functions::usual)).map(Models::named))
         .map(model -> Review.of(model, recording, recording.options));
   }
 
@@ -192,13 +195,22 @@ public final class HistoryReader {
   private static Assembler readRows(
       String name, InputStream in, ReadOptions options, Function<Format, Assembler> assemblers) {
     try {
-      TextInput text = TextInput.open(name, in, options.progress());
+      TextInput text =
+          TextInput.open(
+              name,
+              in,
+              options.progress(),
+              (line, column, why) -> new InputException(name, line, column, why));
+      if (text.start().isEmpty()) {
+        throw InputException.withoutOperations(name, "the file is empty; expected a history");
+      }
       Format format = options.format().orElseGet(() -> guess(name, text.start()));
       Assembler assembler = assemblers.apply(format);
       switch (format) {
         case JSON_LINES, JSON_ARRAY -> new JsonReader().read(text, assembler);
         case EDN, KV_LOG -> new EdnReader(text.reader(), assembler).read();
-        case JEPSEN_LOG, JEPSEN_TEXT -> new JepsenLogReader(assembler).read(text.reader(), format);
+        case JEPSEN_LOG, JEPSEN_TEXT ->
+            new JepsenLogReader(assembler).read(text.reader(), format == Format.JEPSEN_LOG);
         case CSV -> CsvReader.read(text.reader(), assembler);
       }
       Decoded decoded = text.decoded();

@@ -5,7 +5,9 @@ import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.history.Values;
 import io.holdfast.checker.input.Note.Kind;
+import io.holdfast.checker.model.Functions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,23 +31,22 @@ final class IndependentKeys {
   /** These may return the previous value, so another pair in their output proves nothing. */
   private static final Set<String> UPDATES = Set.of("write", "put", "append", "enqueue");
 
-  /** Whom the history is for. Earlier releases accepted less as evidence of keys. */
-  enum Audience {
-    CURRENT,
-    /** A model that was written for the forms of a release, and may understand no others. */
-    RELEASED_MODEL,
-    /** A built-in model, for the verdict that release 55f86a66 gave. */
-    FORMER_VERDICT
-  }
-
-  private final Pass pass;
+  private final ReadOptions options;
+  private final Notes notes;
   private final Draft draft;
   private final Recording recording;
+  private boolean open;
 
-  IndependentKeys(Pass pass, Draft draft) {
-    this.pass = pass;
+  IndependentKeys(Recording recording, ReadOptions options, Draft draft, Notes notes) {
+    this.recording = recording;
+    this.options = options;
     this.draft = draft;
-    recording = pass.recording;
+    this.notes = notes;
+  }
+
+  /** Whether the values stayed whole, although they may be pairs of key and value. */
+  boolean isOpen() {
+    return open;
   }
 
   /**
@@ -53,8 +54,8 @@ final class IndependentKeys {
    *
    * @param permits the limit of a semaphore; 0 for other models
    */
-  void apply(Audience audience, long permits) {
-    Optional<Boolean> asked = pass.options.independent();
+  void apply(long permits) {
+    Optional<Boolean> asked = options.independent();
     boolean hasKeys = !draft.keys().equals(List.of(""));
     if (asked.orElse(false) && hasKeys) {
       throw new HistoryException(
@@ -62,22 +63,21 @@ final class IndependentKeys {
     }
     if (asked.isPresent()
         ? asked.get()
-        : !hasKeys && recording.format != null && recognize(audience, permits)) {
+        : !hasKeys && recording.format != null && recognize(permits)) {
       split();
-      pass.notes.add(Kind.INDEPENDENT_KEYS, 0);
+      notes.add(Kind.INDEPENDENT_KEYS, 0);
     } else if (recording.options.independent().isEmpty() && asked.isPresent()) {
-      pass.notes.add(Kind.UNSPLIT_PAIRS, 0);
+      notes.add(Kind.UNSPLIT_PAIRS, 0);
     }
   }
 
-  private boolean recognize(Audience audience, long permits) {
+  private boolean recognize(long permits) {
     boolean proof = false;
     boolean misfit = false;
     boolean pairs = false;
     boolean writesNil = false;
     boolean readsOfNil = false;
-    boolean keyedGrants = false;
-    boolean placeholders = false;
+
     Map<String, Boolean> understood = new HashMap<>();
     for (int id = 0; id < draft.size(); id++) {
       String function = draft.function(id);
@@ -97,18 +97,15 @@ final class IndependentKeys {
       }
       proof |= function.equals("cas") || function.equals("txn");
       proof |= answer != null && !answer.equals(input);
-      if (LockValues.FUNCTIONS.contains(function)) {
-        keyedGrants |= answer != null && isLockValue(answer.get(1));
+      if (Functions.OF_LOCKS.contains(function)) {
+
         understood.merge(function, argument == null || isLockValue(argument), Boolean::logicalAnd);
       } else if (WITHOUT_ARGUMENT.contains(function)) {
         // A read that repeats its result may have read a pair that ends in nil.
         readsOfNil |= argument == null;
-        placeholders |= argument != null;
       }
     }
-    boolean labels = understood.containsValue(false) && !keyedGrants;
-    if (!pairs
-        || (audience == Audience.FORMER_VERDICT && (labels || (placeholders && !readsOfNil)))) {
+    if (!pairs) {
       return false;
     }
     if (!misfit) {
@@ -118,12 +115,9 @@ final class IndependentKeys {
           || arePermits(permits)) {
         return true;
       }
-      // Releases differ in whether they split the pairs of locks. Other pairs stay whole.
-      if (audience != Audience.RELEASED_MODEL || !understood.isEmpty()) {
-        pass.leavePairsOpen();
-      }
+      open = true;
     }
-    pass.notes.add(Kind.UNSPLIT_PAIRS, 0);
+    notes.add(Kind.UNSPLIT_PAIRS, 0);
     return false;
   }
 
@@ -147,7 +141,8 @@ final class IndependentKeys {
 
   private static boolean isLockValue(@Nullable Object value) {
     return value instanceof LockValue
-        || (value instanceof Map<?, ?> map && LockValues.hasLockField(map));
+        || (value instanceof Map<?, ?> map
+            && (map.containsKey("fence") || LockValue.FIELDS.stream().anyMatch(map::containsKey)));
   }
 
   /** Whether it is a read that was never answered and names no key. */

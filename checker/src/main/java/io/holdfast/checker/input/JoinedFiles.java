@@ -2,7 +2,10 @@ package io.holdfast.checker.input;
 
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.LockValue;
+import io.holdfast.checker.history.Values;
 import io.holdfast.checker.input.Note.Kind;
+import io.holdfast.checker.input.format.Field;
+import io.holdfast.checker.input.format.Row;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -85,6 +88,9 @@ final class JoinedFiles {
             0,
             "lines are counted through the joined files: " + String.join(", ", ranges));
     for (Part part : parts) {
+      if (part.reader.groupedTimesLine() > 0) {
+        whole.groupedTimes(part.linesBefore + part.reader.groupedTimesLine());
+      }
       for (Note note : part.reader.notes().all()) {
         whole.notes().advise(Kind.JOINED_FILES, "in " + part.file + ", " + note.text());
       }

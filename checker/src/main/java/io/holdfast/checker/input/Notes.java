@@ -3,7 +3,6 @@ package io.holdfast.checker.input;
 import io.holdfast.checker.input.Note.Kind;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -16,27 +15,14 @@ final class Notes {
   private static final int EXAMPLES_MAX = 8;
   private static final int FIELD_NAMES_MAX = 100;
 
-  /** The kinds that always stand for a result, or a promise of one, that was not checked. */
-  private static final Set<Kind> UNCHECKED =
-      EnumSet.of(
-          Kind.NIL_READS,
-          Kind.NIL_IN_TRANSACTIONS,
-          Kind.FAILURES,
-          Kind.REFUSALS,
-          Kind.UNREAD_OUTPUTS,
-          Kind.MISSING_RESULTS,
-          Kind.MISPLACED_FIELDS,
-          Kind.MISSING_TTLS);
-
   private final Map<Kind, Tally> tallies = new EnumMap<>(Kind.class);
-  private boolean unchecked;
 
   private static final class Tally {
     private final Set<String> examples = new LinkedHashSet<>();
     private final Set<String> advice = new LinkedHashSet<>();
     private long count;
     private boolean more;
-    private boolean overridable;
+
     private int line;
   }
 
@@ -51,7 +37,7 @@ final class Notes {
     if (tally.count++ == 0 || (line > 0 && line < tally.line)) {
       tally.line = line;
     }
-    unchecked |= UNCHECKED.contains(kind);
+
     boolean names = kind == Kind.UNKNOWN_FIELDS || kind == Kind.UNUSED_FIELDS;
     if (tally.examples.size() < (names ? FIELD_NAMES_MAX : EXAMPLES_MAX)) {
       tally.examples.add(example);
@@ -60,26 +46,9 @@ final class Notes {
     }
   }
 
-  /** Counts one occurrence that {@code --result} can change, so that the note offers the option. */
-  void addOverridable(Kind kind, int line, String example) {
-    add(kind, line, example);
-    Objects.requireNonNull(tallies.get(kind)).overridable = true;
-  }
-
-  /** Counts one occurrence of a kind that concerns a result only sometimes. */
-  void add(Kind kind, int line, String example, boolean isResult) {
-    add(kind, line, example);
-    unchecked |= isResult;
-  }
-
   /** Ends a note that was added with advice that applies to this history. */
   void advise(Kind kind, String advice) {
     Objects.requireNonNull(tallies.get(kind)).advice.add(advice);
-  }
-
-  /** Whether a note names a result that was not checked. */
-  boolean hasUncheckedResults() {
-    return unchecked;
   }
 
   /** The unknown fields so far, as the end of a message about a missing one. */
@@ -94,13 +63,9 @@ final class Notes {
     return all;
   }
 
-  boolean has(Kind kind) {
-    return tallies.containsKey(kind);
-  }
-
   Notes copy() {
     Notes copy = new Notes();
-    copy.unchecked = unchecked;
+
     tallies.forEach(
         (kind, tally) -> {
           Tally same = new Tally();
@@ -108,7 +73,7 @@ final class Notes {
           same.advice.addAll(tally.advice);
           same.count = tally.count;
           same.more = tally.more;
-          same.overridable = tally.overridable;
+
           same.line = tally.line;
           copy.tallies.put(kind, same);
         });
@@ -117,10 +82,8 @@ final class Notes {
 
   private String text(Kind kind, Tally tally) {
     String line = (tally.count == 1 ? " (line " : " (the first at line ") + tally.line + ")";
-    StringBuilder text = new StringBuilder(kind.template(tally.overridable));
-    if (kind == Kind.NO_EFFECT && has(Kind.ERRORS)) {
-      text.append("; check the error field");
-    }
+    StringBuilder text = new StringBuilder(kind.template());
+
     for (int from = text.indexOf("|"); from >= 0; from = text.indexOf("|")) {
       int open = text.lastIndexOf("[", from);
       int close = text.indexOf("]", from);

@@ -3,8 +3,10 @@ package io.holdfast.checker.input;
 import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.vocabulary.Meaning;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
@@ -13,81 +15,62 @@ import java.util.function.LongConsumer;
  *
  * @param format the format
  * @param independent whether values are Jepsen's {@code [key value]} pairs
- * @param strict whether reads of nil and failures without an error are judged; by default they are
- *     in all formats but Jepsen's
  * @param results by operation, what its results mean; see {@link #withResult}
  * @param clientOrder whether a record that returns at the time of its client's next call precedes
  *     that call
  * @param progress receives the number of bytes read so far, from time to time
- * @param infersMeanings whether the values may decide what results mean; see {@link
- *     #withoutInference}
- * @param ttlUnit the unit of a TTL that is a bare number; by default milliseconds
- * @param timeUnit the unit of times for which the file names none; by default nanoseconds, or
- *     seconds in records with fractions
+ * @param ttlUnit the unit of a TTL that is a bare number
+ * @param timeUnit the unit of times for which the file names none; in events, nanoseconds by
+ *     default
+ * @param ignoredColumns the columns of records that have no effect on the verdict
  */
 public record ReadOptions(
     Optional<Format> format,
     Optional<Boolean> independent,
-    Optional<Boolean> strict,
     Map<String, String> results,
     boolean clientOrder,
     LongConsumer progress,
-    boolean infersMeanings,
     Optional<TimeUnit> ttlUnit,
-    Optional<TimeUnit> timeUnit) {
-  private static final LongConsumer SILENT = ReadOptions::ignore;
+    Optional<TimeUnit> timeUnit,
+    Set<String> ignoredColumns) {
+  private static final ReadOptions DEFAULTS =
+      new ReadOptions(
+          Optional.empty(),
+          Optional.empty(),
+          Map.of(),
+          false,
+          bytes -> {},
+          Optional.empty(),
+          Optional.empty(),
+          Set.of());
 
   /**
-   * Keeps its own copy of the map.
+   * Keeps its own copies of the collections.
    *
    * @throws IllegalArgumentException if one of the meanings is unknown
    */
   public ReadOptions {
     results = Map.copyOf(results);
     results.values().forEach(Meaning::named);
-  }
-
-  /** Options that state no units. */
-  public ReadOptions(
-      Optional<Format> format,
-      Optional<Boolean> independent,
-      Optional<Boolean> strict,
-      Map<String, String> results,
-      boolean clientOrder,
-      LongConsumer progress,
-      boolean infersMeanings) {
-    this(
-        format,
-        independent,
-        strict,
-        results,
-        clientOrder,
-        progress,
-        infersMeanings,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  /** Options that infer the meanings which are not stated. */
-  public ReadOptions(
-      Optional<Format> format,
-      Optional<Boolean> independent,
-      Optional<Boolean> strict,
-      Map<String, String> results,
-      boolean clientOrder,
-      LongConsumer progress) {
-    this(format, independent, strict, results, clientOrder, progress, true);
-  }
-
-  /** Options that leave the meaning of results to the evidence in the file. */
-  public ReadOptions(
-      Optional<Format> format, Optional<Boolean> independent, Optional<Boolean> strict) {
-    this(format, independent, strict, Map.of(), false, SILENT);
+    ignoredColumns = Set.copyOf(ignoredColumns);
   }
 
   /** Recognizes everything from the file. */
   public static ReadOptions defaults() {
-    return new ReadOptions(Optional.empty(), Optional.empty(), Optional.empty());
+    return DEFAULTS;
+  }
+
+  /** The same options, for files of this format. */
+  public ReadOptions withFormat(Format named) {
+    return new ReadOptions(
+        Optional.of(named),
+        independent,
+        results,
+        clientOrder,
+        progress,
+        ttlUnit,
+        timeUnit,
+        ignoredColumns);
   }
 
   /** The same options, with values read as {@code [key value]} pairs, or as those of one object. */
@@ -95,13 +78,12 @@ public record ReadOptions(
     return new ReadOptions(
         format,
         Optional.of(pairs),
-        strict,
         results,
         clientOrder,
         progress,
-        infersMeanings,
         ttlUnit,
-        timeUnit);
+        timeUnit,
+        ignoredColumns);
   }
 
   /**
@@ -115,36 +97,19 @@ public record ReadOptions(
     Map<String, String> all = new HashMap<>(results);
     all.put(Functions.usual(operation), meaning);
     return new ReadOptions(
-        format, independent, strict, all, clientOrder, progress, infersMeanings, ttlUnit, timeUnit);
+        format, independent, all, clientOrder, progress, ttlUnit, timeUnit, ignoredColumns);
   }
 
   /** The same options, with or without {@link #clientOrder}. */
   public ReadOptions withClientOrder(boolean ordered) {
     return new ReadOptions(
-        format, independent, strict, results, ordered, progress, infersMeanings, ttlUnit, timeUnit);
+        format, independent, results, ordered, progress, ttlUnit, timeUnit, ignoredColumns);
   }
 
   /** The same options, with this listener for {@link #progress}. */
   public ReadOptions withProgress(LongConsumer listener) {
     return new ReadOptions(
-        format,
-        independent,
-        strict,
-        results,
-        clientOrder,
-        listener,
-        infersMeanings,
-        ttlUnit,
-        timeUnit);
-  }
-
-  /**
-   * The same options, under which a result stays {@linkplain Review#hasUncheckedResults unchecked}
-   * unless its type or {@link #withResult} gives its meaning.
-   */
-  public ReadOptions withoutInference() {
-    return new ReadOptions(
-        format, independent, strict, results, clientOrder, progress, false, ttlUnit, timeUnit);
+        format, independent, results, clientOrder, listener, ttlUnit, timeUnit, ignoredColumns);
   }
 
   /** The same options, stating the {@link #ttlUnit}. */
@@ -152,13 +117,12 @@ public record ReadOptions(
     return new ReadOptions(
         format,
         independent,
-        strict,
         results,
         clientOrder,
         progress,
-        infersMeanings,
         Optional.of(unit),
-        timeUnit);
+        timeUnit,
+        ignoredColumns);
   }
 
   /** The same options, stating the {@link #timeUnit}. */
@@ -166,14 +130,28 @@ public record ReadOptions(
     return new ReadOptions(
         format,
         independent,
-        strict,
         results,
         clientOrder,
         progress,
-        infersMeanings,
         ttlUnit,
-        Optional.of(unit));
+        Optional.of(unit),
+        ignoredColumns);
   }
 
-  private static void ignore(long unusedBytes) {}
+  /** The same options, with one more of the {@link #ignoredColumns}. */
+  public ReadOptions withIgnoredColumn(String name) {
+    Set<String> all = new HashSet<>(ignoredColumns);
+    all.add(name);
+    return new ReadOptions(
+        format, independent, results, clientOrder, progress, ttlUnit, timeUnit, all);
+  }
+
+  /** These options: no meaning is ever inferred from the values of results. */
+  public ReadOptions withoutInference() {
+    return this;
+  }
+
+  boolean ignores(String column) {
+    return ignoredColumns.stream().anyMatch(it -> it.strip().equalsIgnoreCase(column.strip()));
+  }
 }

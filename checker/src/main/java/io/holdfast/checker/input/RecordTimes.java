@@ -2,6 +2,7 @@ package io.holdfast.checker.input;
 
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Literal;
+import io.holdfast.checker.input.format.Field;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
@@ -124,12 +125,6 @@ final class RecordTimes {
               .orElseThrow();
     } else if (recording.options.timeUnit().isEmpty()) {
       recording.timeUnit = fractions ? TimeUnit.SECONDS : TimeUnit.NANOSECONDS;
-      recording.notes.add(
-          Note.Kind.TIMES,
-          0,
-          "call and return times are taken as "
-              + (fractions ? "seconds" : "nanoseconds")
-              + ", which matters only for leases; names such as call_ms give another unit, as does --time-unit");
     }
     unitNanos = recording.timeUnit.toNanos(1);
   }

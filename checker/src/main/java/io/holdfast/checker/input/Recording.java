@@ -2,16 +2,21 @@ package io.holdfast.checker.input;
 
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
-import io.holdfast.checker.history.LockValue;
-import java.util.ArrayList;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.history.Values;
+import io.holdfast.checker.meaning.Source;
+import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * values as recorded, and what a {@link History} has no column for. It does not change once its
  * reader has finished. Every history that is derived from it has it as its source.
  */
-final class Recording implements Function<UnaryOperator<String>, History> {
+final class Recording implements Function<UnaryOperator<String>, History>, Source {
   /** The record states no outcome, so its result or its error may be one. */
   static final int UNSTATED = 1;
 
@@ -36,8 +41,10 @@ final class Recording implements Function<UnaryOperator<String>, History> {
   /** The record has no outcome, no error and no return time. */
   static final int NO_RETURN = 32;
 
-  private static final Pattern TOKEN_NAME = Pattern.compile("(?i)fence|(fenc(e|ing).?)?token");
-  private static final Pattern SETTING = Pattern.compile("(?i)ttl|mode|permits|limit");
+  /** The fields of a lock's value as names of columns. That of a TTL may end with its unit. */
+  private static final Pattern LOCK_FIELD =
+      Pattern.compile(
+          "(?i)\\s*(?:(fence|(?:fenc(?:e|ing).?)?token)|(mode|permits|limit)|ttl[\\s_(]*(ms|s)?\\)?)\\s*");
 
   final ReadOptions options;
 
@@ -49,13 +56,26 @@ final class Recording implements Function<UnaryOperator<String>, History> {
   /** The {@code value} of records that have an input and a result as well. */
   final Map<Integer, Object> thirdValues = new HashMap<>();
 
-  /** By function and name, the lines of further fields that a lock has inside its value. */
-  final Map<List<String>, List<Integer>> beside = new LinkedHashMap<>();
+  /** The columns of records that have a value and no meaning, each with its first line. */
+  final Map<String, Integer> unknownColumns = new LinkedHashMap<>();
+
+  /** By operation, the fields of a lock's value that were recorded beside the value. */
+  final Map<Integer, Map<String, Object>> lockFields = new HashMap<>();
 
   History history;
-  Rules rules = Rules.STRICT;
+
+  /** Whether Porcupine's rules for old logs hold: of all failures, only that of a cas observed. */
+  boolean isOldLog;
+
+  /** The first line with a time such as 1.200, if every dot in a time may separate thousands. */
+  int groupedTimesLine;
+
   boolean records;
   boolean hasResults;
+  boolean hasKeyField;
+
+  /** Whether a record has a field for the result or the outcome, besides {@code value}. */
+  boolean hasResultField;
 
   /** The unit from which the times were converted to nanoseconds. */
   TimeUnit timeUnit = TimeUnit.NANOSECONDS;
@@ -64,8 +84,8 @@ final class Recording implements Function<UnaryOperator<String>, History> {
   boolean namesTimeUnit;
 
   private byte[] flags = {};
-  private long[] tokensBeside = {};
-  private final Map<String, Boolean> lockFields = new HashMap<>();
+
+  private final Map<String, Boolean> lockFieldNames = new HashMap<>();
 
   Recording(History history, ReadOptions options) {
     this.history = history;
@@ -97,43 +117,91 @@ final class Recording implements Function<UnaryOperator<String>, History> {
     return is(id, VALUE_IS_INPUT) ? input : thirdValues.get(id);
   }
 
-  /** Keeps the further fields that are named like those of a lock; the token, or {@code NONE}. */
-  long readBeside(String function, Fields fields, int line) {
-    long[] token = {LockValue.NONE};
+  boolean namesLockField(String name) {
+    return lockFieldNames.computeIfAbsent(
+        name, it -> LOCK_FIELD.matcher(it).matches() && !options.ignores(it));
+  }
+
+  /**
+   * The further fields of the row that belong in a lock's value. A token that is no number does
+   * not.
+   */
+  Map<String, Object> lockFieldsOf(Fields fields) {
+    Map<String, Object> found = new HashMap<>(0);
     fields.forEachFurther(
-        (name, value) -> {
-          if (lockFields.computeIfAbsent(
-              name, it -> isToken(it) || SETTING.matcher(it).matches())) {
-            beside.computeIfAbsent(List.of(function, name), it -> new ArrayList<>()).add(line);
-            token[0] = isToken(name) ? Values.integer(value) : token[0];
+        (name, cell) -> {
+          Matcher field = namesLockField(name) ? LOCK_FIELD.matcher(name) : null;
+          if (field == null || !field.matches()) {
+            return;
+          }
+          Object value =
+              cell instanceof String text && text.matches("-?\\d{1,19}(\\.\\d{1,9})?")
+                  ? new BigDecimal(text)
+                  : cell;
+          Object plain = Objects.requireNonNull(PlainValues.of(value));
+          if (field.group(1) != null) {
+            if (plain instanceof Long) {
+              found.put("token", plain);
+            }
+          } else if (field.group(2) != null) {
+            found.put(field.group(2).toLowerCase(Locale.ROOT), plain);
+          } else {
+            String unit = field.group(3);
+            boolean namesUnit =
+                unit != null && plain instanceof Number length && length.doubleValue() > 0;
+            found.put(
+                "ttl", namesUnit ? plain + String.valueOf(unit).toLowerCase(Locale.ROOT) : plain);
           }
         });
-    return token[0];
+    return found.isEmpty() ? Map.of() : found;
   }
 
-  private static boolean isToken(String name) {
-    return TOKEN_NAME.matcher(name).matches();
-  }
-
-  void keepBeside(int id, long token) {
-    if (token == LockValue.NONE) {
-      return;
+  void keepLockFields(int id, Map<String, Object> found) {
+    if (!found.isEmpty()) {
+      lockFields.computeIfAbsent(id, first -> new HashMap<>(4)).putAll(found);
     }
-    int length = tokensBeside.length;
-    if (id >= length) {
-      tokensBeside = Arrays.copyOf(tokensBeside, 2 * id + 1);
-      Arrays.fill(tokensBeside, length, tokensBeside.length, LockValue.NONE);
-    }
-    tokensBeside[id] = token;
-  }
-
-  long tokenBeside(int id) {
-    return id < tokensBeside.length ? tokensBeside[id] : LockValue.NONE;
   }
 
   /** The history for {@link History#rereadAs}. */
   @Override
   public History apply(UnaryOperator<String> naming) {
-    return ReleasedForm.of(new Pass(this), naming);
+    return Review.forGuess(this, options, naming);
+  }
+
+  @Override
+  public Kind kind() {
+    return format == null ? Kind.OBJECTS : format == Format.CSV ? Kind.CELLS : Kind.PARSED;
+  }
+
+  @Override
+  public boolean statesOutcome(int id) {
+    return !is(id, UNSTATED);
+  }
+
+  @Override
+  public boolean hasValueAsInput(int id) {
+    return is(id, VALUE_IS_INPUT) && is(id, HAS_VALUE);
+  }
+
+  @Override
+  public boolean hasValueAsOutput(int id) {
+    return is(id, VALUE_IS_OUTPUT);
+  }
+
+  @Override
+  public Map<Integer, Map<String, Object>> lockFields() {
+    return lockFields;
+  }
+
+  @Override
+  public boolean hasRecords() {
+    return records;
+  }
+
+  @Override
+  public boolean hasValueForStatus(int id) {
+    return is(id, HAS_VALUE)
+        && is(id, UNSTATED)
+        && Values.outcomeNamed(history.operation(id).output()) == Outcome.OK;
   }
 }

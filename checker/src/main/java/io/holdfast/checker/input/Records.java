@@ -5,6 +5,9 @@ import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.ValueSlot;
+import io.holdfast.checker.history.Values;
+import io.holdfast.checker.input.format.Field;
+import io.holdfast.checker.input.format.Row;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +37,7 @@ final class Records {
   private final Recording recording;
   private final Notes notes;
   private final boolean byKey;
-  private final Fields fields = new Fields(Field::ofRecord);
+  private final Fields fields;
   private final Row flat = new Row();
   private final RecordTimes times = new RecordTimes();
   private final ValueSlot slot = new ValueSlot();
@@ -47,7 +51,7 @@ final class Records {
     private int line;
     private int id;
     private int flags;
-    private long tokenBeside = LockValue.NONE;
+    private Map<String, Object> lockFields = Map.of();
     private @Nullable Object process;
     private String function = "";
     private String key = "";
@@ -71,6 +75,9 @@ final class Records {
     this.recording = recording;
     this.byKey = byKey;
     notes = recording.notes;
+    fields =
+        new Fields(
+            name -> recording.options.ignores(name) ? Optional.empty() : Field.ofRecord(name));
   }
 
   /** Whether the row is a record. Events begin with an invocation or a mark, and have no call. */
@@ -93,7 +100,8 @@ final class Records {
     entry.function = shared(function());
     entry.details = fields.further(notes);
     if (entry.details != null) {
-      entry.tokenBeside = recording.readBeside(entry.function, fields, row.line);
+      entry.lockFields = recording.lockFieldsOf(fields);
+      fields.forEachFurther((name, value) -> recording.unknownColumns.putIfAbsent(name, row.line));
     }
     entry.key = shared(Objects.toString(fields.get(Field.KEY), ""));
     entry.process = process();
@@ -102,9 +110,11 @@ final class Records {
     readValues(entry);
     readTimes(entry);
     entry.outcome = settle(entry, outcome());
-    if (entry.outcome == Outcome.UNKNOWN) {
-      UnusedFields.noteUnanswered(notes, entry.function, entry.input, entry.output);
-    }
+    recording.hasKeyField |= fields.has(Field.KEY);
+    recording.hasResultField |=
+        fields.has(Field.OUTPUT)
+            || fields.has(Field.OUTCOME)
+            || (fields.has(Field.FUNCTION) && Values.outcomeNamed(fields.get(Field.TYPE)) != null);
     entries.add(entry);
   }
 
@@ -241,11 +251,6 @@ final class Records {
       return Outcome.OK;
     } else if (told == Outcome.OK && entry.error != null) {
       notes.add(Note.Kind.OK_WITH_ERROR, entry.line);
-    } else if (Boolean.FALSE.equals(fields.get(Field.OUTCOME))) {
-      notes.add(
-          Note.Kind.FALSE_OUTCOMES,
-          entry.line,
-          entry.function + " with \"" + fields.name(Field.OUTCOME) + "\" false");
     }
     return told;
   }
@@ -370,7 +375,7 @@ final class Records {
             slot,
             times.nanos(entry.call, entry.line));
     recording.flag(entry.id, entry.flags);
-    recording.keepBeside(entry.id, entry.tokenBeside);
+    recording.keepLockFields(entry.id, entry.lockFields);
     if (entry.thirdValue != null) {
       recording.thirdValues.put(entry.id, entry.thirdValue);
     }

@@ -3,23 +3,28 @@ package io.holdfast.checker.input;
 import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
-import io.holdfast.checker.history.Literal;
-import io.holdfast.checker.history.LockValue;
+import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
-import io.holdfast.checker.input.IndependentKeys.Audience;
+import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.history.Values;
+import io.holdfast.checker.meaning.Interpretation;
 import io.holdfast.checker.model.BuiltIn;
 import io.holdfast.checker.model.FencedLock;
 import io.holdfast.checker.model.Functions;
-import io.holdfast.checker.model.KeyValue;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Semaphore;
-import io.holdfast.checker.vocabulary.Vocabulary;
+import io.holdfast.checker.vocabulary.Meaning;
+import io.holdfast.checker.vocabulary.Observed;
+import io.holdfast.checker.vocabulary.Returns;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,132 +32,153 @@ import org.jspecify.annotations.Nullable;
  * history came from a file or from a builder.
  *
  * <p>A built-in model gets values in normal form, operations under its own names, and results with
- * the meaning that the history shows them to have. If it leaves several open, the review takes the
- * first and has {@link #alternatives}. A model that {@linkplain Model#usesRecordedValues asks for
- * it} gets everything as recorded. Reviewing a history twice changes nothing.
+ * the meanings that it declares or that the options state. A user's model gets everything as
+ * recorded. Reviewing a history twice changes nothing.
  */
 public final class Review {
   private final Model<?> model;
-  private final Pass pass;
+  private final Recording recording;
+  private final ReadOptions options;
+  private final Arrangement arrangement;
   private final History history;
+  private final boolean assumes;
 
-  /** The form of the model that judges this history. */
-  private Model<?> form;
+  /** Null for a user's model. */
+  private final @Nullable Interpretation interpretation;
 
-  private final @Nullable Note warning;
-  private volatile @Nullable Notes allNotes;
-
-  /**
-   * One way to read what a history leaves open.
-   *
-   * @param text what it assumes, such as "put returns a status"
-   * @param option the option of the command that selects it
-   * @param options the options that select it, and the alternatives that were chosen before
-   */
-  public record Alternative(String text, String option, ReadOptions options) {}
+  private volatile @Nullable List<String> unchecked;
 
   /** Marks a history as the result of a review, which need not be repeated. */
-  private record Source(Review review) implements Function<UnaryOperator<String>, History> {
+  private record Reviewed(Review review) implements Function<UnaryOperator<String>, History> {
     @Override
     public History apply(UnaryOperator<String> naming) {
-      Recording recording = review.pass.recording;
-      return recording.format == null ? recording.history : recording.apply(naming);
+      Recording recording = review.recording;
+      return recording.format == null
+          ? recording.history
+          : forGuess(recording, review.options, naming);
     }
   }
 
-  private Review(Model<?> model, Pass pass) {
+  private Review(Model<?> model, Recording recording, ReadOptions options, boolean assumes) {
     this.model = model;
-    this.pass = pass;
-    form = model;
-    warning = null;
-    History made =
-        model instanceof BuiltIn<?> builtIn
-            ? forBuiltIn(builtIn)
-            : model.usesRecordedValues() ? asRecorded() : ReleasedForm.forModel(pass, model);
-    history = made.withSource(new Source(this));
-  }
-
-  private Review(Review plain, Note warning) {
-    model = plain.model;
-    pass = plain.pass;
-    form = plain.form;
-    this.warning = warning;
-    history = plain.history.withSource(new Source(this));
+    this.recording = recording;
+    this.options = options;
+    this.assumes = assumes;
+    arrangement = new Arrangement(recording, options);
+    Omissions.demandKnownColumns(
+        recording, options, model instanceof BuiltIn<?> builtIn && builtIn.vocabulary().isOfLock());
+    History made;
+    if (model instanceof BuiltIn<?> builtIn) {
+      long permits = model instanceof Semaphore semaphore ? semaphore.initial().limit() : 0;
+      History named = arrangement.named(function -> Functions.of(model, function), permits);
+      interpretation =
+          new Interpretation(
+              builtIn,
+              named,
+              recording,
+              new Interpretation.Stated(
+                  options.results(), options.ttlUnit(), !recording.isOldLog, assumes));
+      made =
+          interpretation.hasLeases()
+              ? inStatedUnit(interpretation.history())
+              : interpretation.history();
+    } else {
+      interpretation = null;
+      History recorded = arrangement.asRecorded();
+      made = model.usesPlainValues() ? recorded.normalized().build() : recorded;
+    }
+    if (recording.format != null && model.isPartitionedByKey()) {
+      Omissions.demandAllKeys(made);
+    }
+    history = made.withSource(new Reviewed(this));
   }
 
   /**
    * Reviews the history for this model.
    *
-   * @throws HistoryException if a built-in model cannot compare or interpret one of the values
+   * @throws HistoryException if one of the values cannot be compared or interpreted, or the verdict
+   *     would depend on a unit or a column that the history does not explain
    */
   public static Review of(Model<?> model, History history) {
-    if (history.source() instanceof Source source) {
-      Review earlier = source.review();
-      return isSame(earlier.model, model)
-          ? earlier
-          : of(model, earlier.pass.recording, earlier.pass.options, earlier.pass.given);
+    if (history.source() instanceof Reviewed reviewed) {
+      Review earlier = reviewed.review();
+      return isSame(earlier.model, model) ? earlier : of(model, earlier.recording, earlier.options);
     }
-    Recording recording = recordingOf(model, history);
+    Recording recording = recordingOf(history);
     return of(model, recording, recording.options);
   }
 
   /**
-   * Reviews the history with what the options say about pairs and results. To check it so, pass on
-   * its {@link #history}.
+   * Reviews the history with what the options state. To check it so, pass on its {@link #history}.
    *
-   * @throws HistoryException if a built-in model cannot compare or interpret one of the values
+   * @throws HistoryException as {@link #of(Model, History)} does
    */
   public static Review of(Model<?> model, History history, ReadOptions options) {
-    if (history.source() instanceof Source source) {
-      Pass earlier = source.review().pass;
-      if (earlier.open.stream().anyMatch(open -> open.options().equals(options))) {
-        return of(model, earlier.recording, options, earlier.given);
-      }
+    Recording recording = recordingOf(history);
+    // The units under which a file was read hold until others are stated.
+    ReadOptions read = recording.options;
+    ReadOptions withTtl =
+        options.ttlUnit().or(read::ttlUnit).map(options::withTtlUnit).orElse(options);
+    ReadOptions all =
+        options.timeUnit().or(read::timeUnit).map(withTtl::withTimeUnit).orElse(withTtl);
+    for (String column : read.ignoredColumns()) {
+      all = all.withIgnoredColumn(column);
     }
-    return of(model, recordingOf(model, history), options);
+    return of(model, recording, all);
   }
 
+  /** Pairs that make no sense to the model as values are pairs of key and value. */
   static Review of(Model<?> model, Recording recording, ReadOptions options) {
-    return of(model, recording, options, options);
-  }
-
-  /** A reading in which an operation makes no sense to the model is ruled out. */
-  private static Review of(
-      Model<?> model, Recording recording, ReadOptions options, ReadOptions given) {
-    Pass pass = new Pass(recording, options, given);
     try {
-      Review review = new Review(model, pass);
-      if (!pass.open.isEmpty()) {
-        review.demandKnownOperations();
+      return new Review(model, recording, options, true);
+    } catch (HistoryException asValues) {
+      Arrangement keys = new Arrangement(recording, options);
+      keys.named(function -> Functions.of(model, function), 0);
+      if (!keys.leavesPairsOpen()) {
+        throw asValues;
       }
-      return review;
-    } catch (HistoryException ofFirst) {
-      for (Alternative alternative : pass.open) {
-        try {
-          Review other = of(model, recording, alternative.options(), given);
-          other.demandKnownOperations();
-          return other;
-        } catch (HistoryException alsoRuledOut) {
-          ofFirst.addSuppressed(alsoRuledOut);
-        }
-      }
-      throw ofFirst;
+      return new Review(model, recording, options.withIndependent(true), true);
     }
   }
 
-  private static Recording recordingOf(Model<?> model, History history) {
-    if (history.source() instanceof Source source) {
-      return source.review().pass.recording;
+  /** The operations under these names, with all that the names and the types of values show. */
+  static History forGuess(Recording recording, ReadOptions options, UnaryOperator<String> naming) {
+    History named = new Arrangement(recording, options).named(naming, 0);
+    return recording.lockFields.isEmpty() ? named : Interpretation.withLockFields(named, recording);
+  }
+
+  private static Recording recordingOf(History history) {
+    if (history.source() instanceof Reviewed reviewed) {
+      return reviewed.review().recording;
     }
     return history.source() instanceof Recording recording
         ? recording
-        : new Recording(history.rereadAs(it -> Functions.of(model, it)), ReadOptions.defaults());
+        : new Recording(history, ReadOptions.defaults());
   }
 
   private static boolean isSame(Model<?> one, Model<?> other) {
     return (one instanceof BuiltIn && other instanceof BuiltIn)
         ? one.name().equals(other.name()) && Objects.equals(one.initial(), other.initial())
         : one.equals(other);
+  }
+
+  /** Converts the times if this review has another unit than the one in which they were read. */
+  private History inStatedUnit(History leases) {
+    Omissions.demandTimeUnit(recording, options);
+    TimeUnit unit = options.timeUnit().orElse(recording.timeUnit);
+    if (recording.namesTimeUnit || unit == recording.timeUnit || !leases.isTimed()) {
+      return leases;
+    }
+    long from = recording.timeUnit.toNanos(1);
+    long to = unit.toNanos(1);
+    Draft draft = leases.draft();
+    try {
+      draft.convertTimes(
+          time -> to < from ? time / (from / to) : Math.multiplyExact(time, to / from));
+    } catch (ArithmeticException e) {
+      throw new HistoryException("a time of more than 290 years; expected a finer --time-unit");
+    }
+    return draft.build();
   }
 
   /** The history that the model judges. Operations keep their ids. */
@@ -162,204 +188,186 @@ public final class Review {
 
   /** The form of the reviewed model that judges: {@code leased-lock} has one without tokens. */
   public Model<?> formOf(Model<?> reviewed) {
-    return isTokenless() && reviewed instanceof FencedLock lock ? lock.withoutTokens() : reviewed;
-  }
-
-  /** Whether the model is {@code leased-lock}. */
-  public boolean hasLeases() {
-    return form instanceof BuiltIn<?> builtIn && builtIn.vocabulary().needs("ttl");
-  }
-
-  /** Whether the model is {@code leased-lock}, and identifies holds by their processes. */
-  public boolean isTokenless() {
-    return hasLeases() && !(form instanceof FencedLock);
-  }
-
-  /** The units in which the times and the TTLs were read. */
-  public Units units() {
-    return pass.units();
-  }
-
-  /** Whether a TTL may lack its unit. In Java, a {@link LockValue} names it, but a map does not. */
-  public boolean assumesTtlUnit() {
-    return pass.recording.format != null
-        ? !pass.ttlsStated
-        : !pass.ttlsStated
-            && pass.recording.history.operations().stream()
-                .anyMatch(it -> it.input() instanceof Map || it.output() instanceof Map);
-  }
-
-  /**
-   * The same reading in which nil is a value; empty if this one skips no read of nil. Only the
-   * checker may use this.
-   */
-  public Optional<Review> withNilAsValue() {
-    if (!allNotes().has(Note.Kind.NIL_READS) && !allNotes().has(Note.Kind.NIL_IN_TRANSACTIONS)) {
-      return Optional.empty();
-    }
-    Pass strict = new Pass(pass.recording, pass.options, pass.given);
-    strict.checksNil = true;
-    return Optional.of(new Review(model, strict));
-  }
-
-  /** The same reading with the warning that it is invalid {@link #withNilAsValue}. */
-  public Review withNilWarning() {
-    String option = pass.recording.format == null ? "ReadOptions.strict" : "--strict";
-    String text =
-        "this verdict skips reads of nil; if nil is a value, as in Elle, the history is invalid. %s shows the violation"
-            .formatted(option);
-    return withWarning(new Note(Note.Kind.SKIPPED_NIL, 1, text));
-  }
-
-  /** The same reading with a {@link #warning}. Only the checker may use this. */
-  public Review withWarning(Note note) {
-    return new Review(this, note);
-  }
-
-  /** In the review of a judgement, an assumption that decides the verdict; show it first. */
-  public Optional<Note> warning() {
-    return Optional.ofNullable(warning);
+    return interpretation != null
+            && interpretation.isTokenless()
+            && reviewed instanceof FencedLock lock
+        ? lock.withoutTokens()
+        : reviewed;
   }
 
   /** The options that select this reading. */
   public ReadOptions options() {
-    return pass.options;
+    return options;
   }
 
-  /** What was assumed, and what the model does not check; show them with the verdict. */
-  public List<Note> notes() {
-    return allNotes().all();
+  /** Whether the values were left whole, although they may be {@code [key value]} pairs. */
+  public boolean leavesPairsOpen() {
+    return arrangement.leavesPairsOpen();
   }
 
-  /** Whether the {@link #notes} name a result that is not checked, or a grant without a TTL. */
-  public boolean hasUncheckedResults() {
-    return allNotes().hasUncheckedResults();
+  /** By the recorded name of an update, the meaning that its results got without being stated. */
+  public Map<String, Meaning> assumedMeanings() {
+    return interpretation == null ? Map.of() : interpretation.assumed();
   }
 
-  private Notes allNotes() {
-    Notes all = allNotes;
+  /** The kind of an operation that has an {@linkplain #assumedMeanings assumed meaning}. */
+  public Returns returnsOf(String function) {
+    return Objects.requireNonNull(
+        ((BuiltIn<?>) model).vocabulary().returns(Functions.of(model, function)));
+  }
+
+  /**
+   * The same reading without the {@link #assumedMeanings}: such results say nothing, and an
+   * operation that may have been refused by one has an unknown outcome.
+   */
+  public Review withoutAssumedMeanings() {
+    return new Review(model, recording, options, false);
+  }
+
+  /** Whether all operations are those of one client, and have times by which to join others. */
+  public boolean isOfOneClient() {
+    return history.isTimed()
+        && IntStream.range(0, history.size())
+            .allMatch(
+                id ->
+                    recording.is(id, Recording.NO_CLIENT)
+                        || history.process(id) == history.process(0));
+  }
+
+  /** Why the history cannot be called valid: one sentence for each thing that is not checked. */
+  public List<String> unchecked() {
+    List<String> all = unchecked;
     if (all == null) {
-      all = pass.notes.copy();
-      Unchecked.note(form, history, all);
-      if (form instanceof BuiltIn<?> builtIn) {
-        new UnusedFields(builtIn.vocabulary(), history, pass.recording, all).note();
-      }
-      allNotes = all;
+      all = List.copyOf(findUnchecked());
+      unchecked = all;
     }
     return all;
   }
 
-  /** The ways to read the first thing that is left open; empty if nothing is. */
-  public List<Alternative> alternatives() {
-    return List.copyOf(pass.open);
+  /** Whether something is {@link #unchecked}. */
+  public boolean hasUncheckedResults() {
+    return !unchecked().isEmpty();
+  }
+
+  private List<String> findUnchecked() {
+    if (IntStream.range(0, history.size()).noneMatch(id -> history.outcome(id) == Outcome.OK)) {
+      String firstError =
+          IntStream.range(0, history.size())
+              .filter(id -> history.error(id) != null)
+              .mapToObj(
+                  id ->
+                      "; the first error is that of "
+                          + history.recordedFunction(id)
+                          + ": "
+                          + Values.shown(history.error(id)))
+              .findFirst()
+              .orElse("");
+      return List.of(
+          "no operation succeeded, so the history shows nothing about the service" + firstError);
+    }
+    List<String> found = new ArrayList<>();
+    if (interpretation != null) {
+      found.addAll(interpretation.unchecked());
+    } else {
+      history.operations().stream()
+          .filter(it -> it.outcome() == Outcome.OK && model.ignoresOutput(it))
+          .findFirst()
+          .ifPresent(
+              it ->
+                  found.add(
+                      Values.returned(it.function(), it.output())
+                          + ", which the model ignores; check that result, or do not record it"));
+    }
+    recording.thirdValues.keySet().stream()
+        .sorted()
+        .filter(this::hasUnreadValue)
+        .findFirst()
+        .ifPresent(
+            id ->
+                found.add(
+                    "the column value (line %s) is neither the input nor the output; rename it, or pass --ignore-column value"
+                        .formatted(history.invokedLine(id))));
+    return found;
+  }
+
+  /** Whether the {@code value} of a record with an input and an output says something else. */
+  private boolean hasUnreadValue(int id) {
+    String value = String.valueOf(PlainValues.of(recording.thirdValues.get(id)));
+    Operation recorded = recording.history.operation(id);
+    Object result = history.operation(id).output();
+    return history.outcome(id) == Outcome.OK
+        && Stream.of(
+                recorded.input(),
+                recorded.output(),
+                result instanceof Observed observed ? observed.recorded() : result)
+            .noneMatch(it -> value.equals(String.valueOf(PlainValues.of(it))));
   }
 
   /**
-   * The history as release 55f86a66 read it, whose invalid verdicts keep their exit code even if
-   * they are ambiguous; empty if that release gave none.
+   * What is {@link #unchecked}, and then what was skipped or assumed; show them with the verdict.
    */
-  public Optional<History> formerReading() {
-    if (!(model instanceof BuiltIn<?> builtIn)) {
-      return Optional.of(history);
+  public List<Note> notes() {
+    Notes notes = arrangement.notes.copy();
+    if (interpretation != null) {
+      noteInterpretation(interpretation, notes);
+      noteOperations(notes);
     }
-    if (pass.recording.records && pass.notes.has(Note.Kind.DOUBTFUL_RESULTS)) {
-      return Optional.empty();
+    List<Note> all = new ArrayList<>();
+    unchecked().forEach(text -> all.add(new Note(Note.Kind.UNCHECKED, 1, text)));
+    all.addAll(notes.all());
+    return all;
+  }
+
+  private void noteInterpretation(Interpretation of, Notes notes) {
+    of.assumed()
+        .forEach(
+            (function, meaning) -> {
+              if (assumes && meaning != Meaning.IGNORED && meaning != Meaning.ECHO) {
+                notes.add(
+                    Note.Kind.CHECKED_RESULTS,
+                    0,
+                    function + " returns " + returnsOf(function).phrase(meaning));
+              }
+            });
+    of.unusedFields().forEach(field -> notes.add(Note.Kind.UNUSED_FIELDS, 0, field));
+    if (of.hasFences()) {
+      notes.add(Note.Kind.FENCES, 0);
     }
-    try {
-      return Optional.of(ReleasedForm.asJudged(pass.recording, builtIn));
-    } catch (HistoryException rejected) {
-      return Optional.empty();
+    if (of.hasLeases()
+        && recording.format != null
+        && !recording.records
+        && options.timeUnit().isEmpty()) {
+      notes.add(
+          Note.Kind.TIMES,
+          0,
+          "the time of an event is in nanoseconds; --time-unit states another unit");
     }
   }
 
-  private void demandKnownOperations() {
+  /** Names the failures that observed nothing, and the writes without a value. */
+  private void noteOperations(Notes notes) {
     for (int id = 0; id < history.size(); id++) {
-      String problem =
-          history.outcome(id) == Outcome.NOT_DONE ? null : form.problem(history.operation(id));
-      if (problem != null) {
-        boolean atReturn = problem.startsWith(history.operation(id).function() + " completes");
-        throw new HistoryException(
-            history.withRecordedName(id, problem),
-            atReturn ? history.returnedLine(id) : history.invokedLine(id));
+      Outcome outcome = history.outcome(id);
+      String error = history.error(id);
+      if (outcome == Outcome.OK) {
+        String function = history.functions().get(history.functionId(id));
+        if (recording.format != null
+            && !history.hasInput(id)
+            && (function.equals("write") || function.equals("put"))) {
+          notes.add(Note.Kind.MISSING_VALUES, history.invokedLine(id));
+        }
+      } else if (outcome == Outcome.FAIL || (outcome == Outcome.NOT_DONE && error != null)) {
+        Operation failed = history.operation(id).withOutcome(Outcome.FAIL);
+        String example =
+            history.recordedFunction(id) + (error == null ? "" : " " + Values.shown(error));
+        if (model.isRelevant(failed)) {
+          if (outcome == Outcome.NOT_DONE) {
+            notes.add(Note.Kind.FAILURES_WITH_ERROR, history.returnedLine(id), example);
+          }
+        } else if (formOf(model).problem(failed) == null && model.isReadOnly(failed)) {
+          notes.add(Note.Kind.IGNORED_FAILURES, history.returnedLine(id), example);
+        }
       }
     }
-  }
-
-  /**
-   * The operations under these names, with their keys, inputs and outputs in place, and their
-   * values as recorded.
-   *
-   * @param permits the limit of a semaphore; 0 for other models
-   */
-  static History arranged(Pass pass, UnaryOperator<String> naming, long permits) {
-    Draft draft = pass.recording.history.draft();
-    draft.renameFunctions(naming);
-    Conventions conventions = new Conventions(pass, draft);
-    conventions.readErrors(Outcome.NOT_DONE);
-    conventions.readRecords();
-    new IndependentKeys(pass, draft).apply(Audience.CURRENT, permits);
-    return draft.build();
-  }
-
-  private History forBuiltIn(BuiltIn<?> named) {
-    Recording recording = pass.recording;
-    long permits = model instanceof Semaphore semaphore ? semaphore.initial().limit() : 0;
-    History arranged = arranged(pass, function -> Functions.of(model, function), permits);
-    Draft draft = arranged.normalized();
-    BuiltIn<?> builtIn =
-        hasLeases() && named instanceof FencedLock lock && Leases.lackTokens(draft, recording)
-            ? lock.withoutTokens()
-            : named;
-    form = builtIn;
-    Vocabulary vocabulary = builtIn.vocabulary();
-    boolean onlyLocks = vocabulary.find("acquire") != null && arranged.hasOnlyLockValues();
-    pass.convertTimes(draft);
-    if (onlyLocks ? pass.options.ttlUnit().isPresent() : vocabulary.find("acquire") != null) {
-      pass.ttlsStated = Ttls.convert(draft, pass.options);
-    }
-    if (!onlyLocks) {
-      if (recording.format == null) {
-        Identities.demandComparable(draft, model);
-      }
-      if (model instanceof KeyValue) {
-        new StoredTexts(draft, arranged, recording.format == Format.CSV).apply(pass.notes);
-      }
-      Contents contents = new Contents(draft, arranged, recording, builtIn);
-      new Results(pass, draft, builtIn, contents).interpret();
-      if (vocabulary.find("txn") != null) {
-        boolean checksNil = pass.checksNil || pass.options.strict().orElse(false);
-        Transactions.complete(draft, checksNil || arranged.checksNilInTransactions(), pass.notes);
-      }
-    }
-    if (!onlyLocks || !recording.beside.isEmpty()) {
-      new LockValues(pass, draft, vocabulary).read();
-    }
-    if (vocabulary.needs("ttl")) {
-      new Leases(draft, recording.history, vocabulary, pass.notes).settle();
-    }
-    new Conventions(pass, draft).finish(recording.rules);
-    return draft.build();
-  }
-
-  private History asRecorded() {
-    Recording recording = pass.recording;
-    if (recording.format == null) {
-      return recording.history;
-    }
-    Draft draft = recording.history.draft();
-    Conventions conventions = new Conventions(pass, draft);
-    conventions.readErrors(Outcome.FAIL);
-    if (!recording.thirdValues.isEmpty()) {
-      pass.notes.add(Note.Kind.UNKNOWN_FIELDS, 0, "value");
-    }
-    new IndependentKeys(pass, draft).apply(Audience.CURRENT, 0);
-    Values.convert(
-        draft,
-        value ->
-            value instanceof Literal literal
-                ? literal.value()
-                : value instanceof LockValue lock ? Maps.of(lock) : value);
-    conventions.finish(recording.options.strict().orElse(true) ? Rules.STRICT : Rules.KNOSSOS);
-    return draft.build();
   }
 }

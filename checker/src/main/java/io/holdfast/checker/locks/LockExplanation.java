@@ -8,7 +8,6 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.FencedLock;
 import io.holdfast.checker.model.Model;
-import io.holdfast.checker.model.Step;
 import io.holdfast.checker.search.PartitionSearch;
 import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
@@ -30,8 +29,6 @@ import java.util.TreeSet;
 public final class LockExplanation<S> {
   /** In a longer history the minimal sub-history is looked for among this many operations. */
   private static final int WINDOW = 400;
-
-  private static final int REFUSALS_MAX = 64;
 
   private final Model<S> model;
   private final History history;
@@ -369,7 +366,7 @@ public final class LockExplanation<S> {
   }
 
   private List<Refusal> refusals(Replay<S> replay, boolean[] placed) {
-    List<Refusal> refusals = new ArrayList<>();
+    List<Operation> candidates = new ArrayList<>();
     int returned = history.returnedAt(ids[accused]);
     int from = Math.max(0, accused - WINDOW);
     for (int i = from; i < ids.length && history.invokedAt(ids[i]) < returned; i++) {
@@ -378,15 +375,10 @@ public final class LockExplanation<S> {
           holds.kinds[i] == Kind.NOTHING
               || placed[ids[i]]
               || (operation.isPending() && model.isReadOnly(operation));
-      if (!idle && refusals.size() < REFUSALS_MAX) {
-        String reason =
-            replay
-                .refusal(operation)
-                .map(Step.Refused::reason)
-                .orElse("it is legal here, but a later operation would then be illegal");
-        refusals.add(new Refusal(ids[i], reason));
+      if (!idle) {
+        candidates.add(operation);
       }
     }
-    return refusals;
+    return replay.refusals(candidates);
   }
 }

@@ -1,18 +1,14 @@
 package io.holdfast.checker.model;
 
-import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.vocabulary.Declaration;
 import io.holdfast.checker.vocabulary.Form;
-import io.holdfast.checker.vocabulary.Meaning;
-import io.holdfast.checker.vocabulary.Observed;
 import io.holdfast.checker.vocabulary.Returns;
 import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +64,7 @@ public abstract class BuiltIn<S> implements Model<S> {
   /** A user's model that wraps a lock may add operations, and relies on their refusals to count. */
   private boolean isConditional(Operation operation) {
     Declaration declared = vocabulary.find(operation.function());
-    return declared == null ? vocabulary.find("acquire") != null : declared.isConditional();
+    return declared == null ? vocabulary.isOfLock() : declared.isConditional();
   }
 
   /** Without the process, which a model with owners must add. */
@@ -103,39 +99,17 @@ public abstract class BuiltIn<S> implements Model<S> {
     return null;
   }
 
+  /** Whether a lock's result has a field that the model does not read. */
   @Override
   public boolean ignoresOutput(Operation operation) {
-    Object result = operation.output();
-    if (result instanceof Observed observed) {
-      return observed.meaning() == Meaning.IGNORED;
-    }
     Declaration declared = vocabulary.find(operation.function());
-    if (declared == null) {
-      return false;
-    }
-    if ((result instanceof LockValue || result instanceof Map)
-        && vocabulary.find("acquire") != null) {
-      // The unknown fields of a map have a note of their own.
-      return !declared.unreadResultFields(operation).isEmpty();
-    }
-    return switch (declared.returns()) {
-      // So have the other values of grants.
-      case READ, ELEMENT, STEPS, GRANT -> false;
-      case NEW_COUNT -> !(result instanceof Long);
-      case MEMBERSHIP -> !(result instanceof Boolean);
-      case CHANGED -> !(result instanceof Boolean) && saysMore(operation);
-      // A count may equal the input, and true may mean that there was something to remove.
-      case ANY_COUNT -> result instanceof Long || saysMore(operation);
-      case REMOVED -> result != null && !"ok".equals(result) && !result.equals(operation.input());
-      case NOTHING, REPLACED, COMPARED, HOLD -> saysMore(operation);
-    };
+    return declared != null
+        && vocabulary.isOfLock()
+        && !declared.unreadResultFields(operation).isEmpty();
   }
 
-  /** Whether the result is more than nothing, the input, or a word for success. */
-  private static boolean saysMore(Operation operation) {
-    Object result = operation.output();
-    return result != null
-        && !result.equals(operation.input())
-        && !Boolean.TRUE.equals(PlainValues.truth(result));
+  /** Whether the user has named the initial value. Only the checker may use this. */
+  public boolean statesInitialValue() {
+    return false;
   }
 }

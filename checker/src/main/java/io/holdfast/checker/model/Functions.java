@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The names under which the built-in models know operations, and their common synonyms. */
@@ -33,6 +34,10 @@ public final class Functions {
           "keepAlive renew",
           "expire",
           "resize");
+
+  /** The operations that only locks have. */
+  public static final Set<String> OF_LOCKS =
+      Set.of("acquire", "tryAcquire", "release", "keepAlive", "expire", "resize");
 
   private static final Pattern SEPARATORS = Pattern.compile("[\\s_:-]");
   private static final Map<String, String> USUAL = new HashMap<>();

@@ -5,6 +5,7 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.vocabulary.Observed;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -58,7 +59,7 @@ final class Guess {
     return switch (likeliest) {
       case "owner-mutex" -> List.of("mutex");
       case TOKENLESS -> List.of("owner-mutex", "mutex");
-      case "leased-lock" -> hasTtlOnlyInRequests() ? List.of("fenced-lock") : List.of();
+
       case "set", "counter", "kv", "queue", "register" -> {
         List<String> rivals = new ArrayList<>();
         if (!likeliest.equals("counter")) {
@@ -102,21 +103,6 @@ final class Guess {
         : !has("put") || isRecorded("insert");
   }
 
-  private boolean hasTtlOnlyInRequests() {
-    return !has("keepAlive")
-        && IntStream.range(0, history.size())
-            .allMatch(
-                id ->
-                    history.outputTtlMillis(id) == LockValue.NONE
-                        || hasTtl(history.operation(id).input()));
-  }
-
-  private static boolean hasTtl(@Nullable Object value) {
-    return value instanceof LockValue lock
-        ? lock.ttlMillis() != LockValue.NONE
-        : field(value, "ttl") != null;
-  }
-
   /** A TTL of 0 or -1 usually asks for a hold that does not expire. */
   private static boolean asksForLease(@Nullable Object input) {
     Object ttl = input instanceof LockValue lock ? lock.field("ttl") : field(input, "ttl");
@@ -141,7 +127,7 @@ final class Guess {
       return "counter";
     }
     if (has("add", "contains")) {
-      return !reads(Long.class::isInstance)
+      return !reads(Long.class::isInstance) && all("add").noneMatch(this::returnsCount)
           ? "set"
           : isRecorded("insert") && !isRecorded("add") ? "kv" : "counter";
     }
@@ -153,6 +139,18 @@ final class Guess {
       return "kv";
     }
     return has("cas") ? "cas-register" : has("write", "read") ? "register" : null;
+  }
+
+  /** Whether its result is a number that a set cannot return. */
+  private boolean returnsCount(Operation add) {
+    Object result = add.output() instanceof Observed observed ? observed.recorded() : add.output();
+    return add.input() instanceof Long
+        && result instanceof Long count
+        && count != 0
+        && count != 1
+        && !count.equals(add.input())
+        && !has("contains", "remove")
+        && !reads(List.class::isInstance);
   }
 
   private boolean has(String... functions) {

@@ -18,11 +18,15 @@ import org.jspecify.annotations.Nullable;
  * to one of several states} makes the model non-deterministic: the check then follows all of them
  * at once.
  *
+ * <p>A model gets names, outcomes and values as they were recorded, and failed operations too, with
+ * their {@linkplain Operation#error errors}. From a file, whole numbers are {@code Long} or {@code
+ * BigInteger}, other numbers {@code BigDecimal}, and objects {@code Map}s.
+ *
  * @param <S> type of the states
  */
 public interface Model<S> {
   /**
-   * A model of one object per key, which {@linkplain #usesRecordedValues uses recorded values}.
+   * A model of one object per key.
    *
    * @param step as {@link #step}; it must not modify the state that it is given
    */
@@ -68,11 +72,6 @@ public interface Model<S> {
                 ? " returned " + PlainValues.shown(output)
                 : "");
       }
-
-      @Override
-      public boolean usesRecordedValues() {
-        return true;
-      }
     };
   }
 
@@ -99,17 +98,16 @@ public interface Model<S> {
 
   /**
    * Whether the operation has an effect or has observed anything. The check leaves out those that
-   * have not, and never asks for those that were {@link Outcome#NOT_DONE}; by default operations
-   * that failed are left out, unless the model {@linkplain #usesRecordedValues uses recorded
-   * values}.
+   * have not, and never asks for those that were {@link Outcome#NOT_DONE}. By default all count,
+   * including failures.
    */
   default boolean isRelevant(Operation operation) {
-    return operation.outcome() != Outcome.FAIL || usesRecordedValues();
+    return true;
   }
 
   /**
-   * Whether the operation succeeded with a result that {@link #step} does not check. The verdict
-   * then gets a note.
+   * Whether the operation succeeded with a result that {@link #step} does not check. The history
+   * then cannot be valid.
    */
   default boolean ignoresOutput(Operation operation) {
     return false;
@@ -121,19 +119,6 @@ public interface Model<S> {
    * others get the objects that were recorded.
    */
   default boolean usesPlainValues() {
-    return false;
-  }
-
-  /**
-   * Whether the model gets names, outcomes and values exactly as they were recorded, and failed
-   * operations too, with their {@linkplain Operation#error errors}. From a file, whole numbers are
-   * {@code Long} or {@code BigInteger}, numbers with a fraction or an exponent {@code BigDecimal},
-   * and objects {@code Map}s. New models should return true. Otherwise a file's operations with
-   * well-known names, such as {@code dequeue} or {@code acquire}, arrive interpreted: an empty or
-   * false result may have become a failure, and a map a {@link
-   * io.holdfast.checker.history.LockValue}.
-   */
-  default boolean usesRecordedValues() {
     return false;
   }
 

@@ -91,7 +91,7 @@ public final class Models {
 
   private static @Nullable Object value(@Nullable String parameter) {
     if (parameter == null || parameter.equals("nil") || parameter.equals("null")) {
-      return null;
+      return parameter == null ? null : Nil.OBSERVED;
     }
     return parameter.matches("-?\\d{1,18}") ? (Object) Long.valueOf(parameter) : parameter;
   }

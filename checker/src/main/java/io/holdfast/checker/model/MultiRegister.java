@@ -44,10 +44,17 @@ final class MultiRegister extends BuiltIn<Table> implements Overwriting<Table> {
   private static final Object FORGOTTEN = new Object();
 
   private final @Nullable Object initial;
+  private final boolean statesInitial;
 
   MultiRegister(@Nullable Object initial) {
     super("multi-register", VOCABULARY);
-    this.initial = initial;
+    statesInitial = initial != null;
+    this.initial = initial == Nil.OBSERVED ? null : initial;
+  }
+
+  @Override
+  public boolean statesInitialValue() {
+    return statesInitial;
   }
 
   @Override

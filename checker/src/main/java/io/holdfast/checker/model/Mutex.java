@@ -18,7 +18,7 @@ import java.util.Arrays;
  * failed found it free; an {@code acquire} that failed observed nothing. {@code expire} frees it as
  * {@code release} does.
  */
-public final class Mutex extends BuiltIn<Boolean> implements TriedLock<Boolean> {
+public final class Mutex extends BuiltIn<Boolean> {
   static final Form HOLDER =
       new Form(
           "{\"owner\": process}, or no value for any holder",

@@ -1,6 +1,6 @@
 package io.holdfast.checker.model;
 
-/** Replaces {@code null} as the value read in a transaction, where {@code null} is a wildcard. */
+/** A {@code null} that was read in a transaction or stated, rather than left open. */
 public enum Nil {
   /** The register was seen to hold {@code null}. */
   OBSERVED;

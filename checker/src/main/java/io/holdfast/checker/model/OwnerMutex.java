@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * however often it was acquired.
  */
 public final class OwnerMutex extends BuiltIn<OwnerMutex.Hold>
-    implements TriedLock<OwnerMutex.Hold>, KnownLock<OwnerMutex.Hold>, ForcedOrderModel {
+    implements KnownLock<OwnerMutex.Hold>, ForcedOrderModel {
   /**
    * The state of the lock.
    *

@@ -54,10 +54,12 @@ public final class Register extends BuiltIn<Register.Value>
   private static final Value FORGOTTEN = new Value(new Object());
 
   private final Value initial;
+  private final boolean statesInitial;
 
   private Register(String name, Vocabulary vocabulary, @Nullable Object initial) {
     super(name, vocabulary);
-    this.initial = new Value(PlainValues.of(initial));
+    statesInitial = initial != null;
+    this.initial = new Value(initial == Nil.OBSERVED ? null : PlainValues.of(initial));
   }
 
   /** A register with read and write, holding {@code initial} at first. */
@@ -73,6 +75,11 @@ public final class Register extends BuiltIn<Register.Value>
   @Override
   public Value initial() {
     return initial;
+  }
+
+  @Override
+  public boolean statesInitialValue() {
+    return statesInitial;
   }
 
   @Override

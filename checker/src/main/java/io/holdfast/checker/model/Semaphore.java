@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * takes no permit away.
  */
 public final class Semaphore extends BuiltIn<Semaphore.State>
-    implements TriedLock<Semaphore.State>, KnownLock<Semaphore.State> {
+    implements KnownLock<Semaphore.State> {
   private static final Form PERMITS = new Form("\"permits\" of at least 1", it -> permits(it) > 0);
   private static final Form LIMIT =
       new Form("a \"limit\" of at least 1", it -> fields(it).limit() > 0);

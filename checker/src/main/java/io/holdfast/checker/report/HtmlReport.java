@@ -10,7 +10,6 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note;
 import io.holdfast.checker.input.Review;
-import io.holdfast.checker.leases.LeaseUnits;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.PartitionVerdict;
@@ -61,7 +60,6 @@ public final class HtmlReport {
   private final ReportContext context;
   private final List<String> notes;
   private final boolean unchecked;
-  private final String warning;
 
   /** The page's times count from here, because its numbers cannot hold nanoseconds since 1970. */
   private final long originNanos;
@@ -71,10 +69,10 @@ public final class HtmlReport {
     this.history = review.history();
     notes =
         context.notes().isEmpty()
-            ? LeaseUnits.notes(review, verdict).stream().map(Note::text).toList()
+            ? review.notes().stream().map(Note::text).toList()
             : context.notes();
     unchecked = review.hasUncheckedResults();
-    warning = review.warning().map(Note::text).orElse("");
+
     originNanos = this.history.originNanos();
     this.verdict = verdict;
     this.model = review.formOf(model);
@@ -140,15 +138,11 @@ public final class HtmlReport {
       writeRow(json, "Time 0 of the timeline", zero.get());
     }
     json.writeEndArray();
-    json.writeStringField("warning", warning);
+
     json.writeNumberField("origin", originNanos);
     json.writeFieldName("notes");
-    writeRow(
-        json,
-        notes.stream()
-            .filter(note -> !note.equals(warning))
-            .map(note -> shorten(note, SENTENCE_MAX))
-            .toArray());
+    writeRow(json, notes.stream().map(note -> shorten(note, SENTENCE_MAX)).toArray());
+
     json.writeStringField(
         "conclusion",
         context.conclusion().isEmpty() ? verdict.conclusion().word() : context.conclusion());

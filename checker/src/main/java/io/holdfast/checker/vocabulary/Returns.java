@@ -45,7 +45,30 @@ public enum Returns {
     this.meanings = List.of(meanings);
   }
 
-  /** What the results may mean. If readings agree, the verdict is explained by the first. */
+  /** What results of this type mean, unless the user states otherwise. */
+  public Meaning declared(ResultType type) {
+    boolean isWord = type == ResultType.STATUS || type == ResultType.BOOLEAN;
+    return switch (this) {
+      case READ, ELEMENT, NEW_COUNT, MEMBERSHIP -> VALUE;
+      case NOTHING, STEPS, GRANT, HOLD -> STATUS;
+      case REPLACED -> isWord ? STATUS : PREVIOUS;
+      case ANY_COUNT -> isWord ? STATUS : VALUE;
+      case COMPARED -> type == ResultType.VALUE ? PREVIOUS : STATUS;
+      case CHANGED -> type == ResultType.STATUS ? STATUS : VALUE;
+      case REMOVED ->
+          type == ResultType.STATUS ? STATUS : type == ResultType.VALUE ? PREVIOUS : EXISTED;
+    };
+  }
+
+  /** The words that follow "returns" for results with this meaning. */
+  public String phrase(Meaning meaning) {
+    if (meaning == VALUE && (this == ANY_COUNT || this == NEW_COUNT)) {
+      return "the new count";
+    }
+    return meaning == VALUE && this == CHANGED ? "whether the set changed" : meaning.phrase();
+  }
+
+  /** The meanings that a user may state. */
   public List<Meaning> meanings() {
     return meanings;
   }

@@ -30,6 +30,11 @@ public final class Vocabulary {
     return lockFields.contains(field);
   }
 
+  /** Whether the model is a lock or a semaphore. */
+  public boolean isOfLock() {
+    return operations.containsKey("acquire");
+  }
+
   /** Whether every grant must have a token, so that a bare number can be nothing else. */
   public boolean requiresTokens() {
     return needs("token") && !needs("mode");

@@ -73,8 +73,6 @@ function writeHead() {
     data.partitionCount.toLocaleString("en") + (data.partitionCount === 1 ? " object" : " objects") +
     " · checked in " + formatSpan(data.elapsedMillis * 1e6, true) +
     (data.unchecked ? " · some results were not checked" : "");
-  document.getElementById("warning").hidden = !data.warning;
-  document.getElementById("warning-text").textContent = data.warning;
   document.getElementById("notes").hidden = data.notes.length === 0;
   document.getElementById("note-list").append(...data.notes.map((note) => element("li", { textContent: note })));
   document.getElementById("command").textContent = data.command;
@@ -146,11 +144,11 @@ function writeWhy(partition) {
     story(partition));
 }
 
-/** Columns whose cells are never broken into lines; a phone has no room for times beside reasons. */
+/** Columns whose cells are never broken into lines; a phone has no room for times. */
 const SHORT = new Map([["#", "short"], ["Process", "short"], ["Invoked", "short time"], ["Completed", "short time"]]);
 
 function operationTable(ids, heading, reasons) {
-  const table = element("table", { className: reasons ? "reasons" : "" });
+  const table = element("table");
   table.append(element("tr", {}, ...["#", "Process", "Operation", "Invoked", "Completed"].concat(reasons ? [heading] : [])
     .map((text) => element("th", { className: SHORT.get(text) || "", textContent: text }))));
   ids.forEach((id, index) => {
@@ -225,7 +223,7 @@ function writePartitions(filter) {
       element("td", { className: "number extra", textContent: partition.steps.toLocaleString("en") }),
       element("td", { className: "number extra", textContent: formatSpan(partition.millis * 1e6, true) }),
       element("td", { className: "extra", textContent: partition.method }));
-    activate(row, () => select(partition));
+    activate(row, () => reveal(partition));
     table.append(row);
   }
   document.getElementById("partitions-note").textContent =
@@ -246,6 +244,21 @@ function select(partition) {
   writeEvidence(partition);
   showDetails(null);
   showFault();
+}
+
+/** Selects the partition, and scrolls to the first card that shows it. */
+function reveal(partition) {
+  select(partition);
+  const why = document.getElementById("why");
+  (why.hidden ? document.getElementById("timeline-section") : why).scrollIntoView();
+}
+
+/** A chaos report links here with "#key=NAME&run". */
+function followLink() {
+  const link = new URLSearchParams(location.hash.slice(1));
+  document.getElementById("back").hidden = !link.has("run");
+  const partition = data.partitions.find((it) => it.key === link.get("key"));
+  if (partition) reveal(partition);
 }
 
 function showFault() {
@@ -305,4 +318,6 @@ listen();
 writePartitions("");
 plots.draw();
 if (data.partitions.length) select(data.partitions[0]);
+followLink();
+window.addEventListener("hashchange", followLink);
 document.body.dataset.ready = "true";

@@ -27,23 +27,11 @@ class AdviceTest {
     "write, 1, read, nil, nil, true",
     "write, nil, read, nil, nil, false"
   })
-  void validHistorySaysIfItIsInvalidWithNilAsAValue(
+  void nilIsAValueInJepsensFormats(
       String update, String written, String read, String asked, String found, boolean isInvalid) {
     String history = call(update, written, written) + call(read, asked, found);
 
-    Said said = Said.of("--format edn", history);
-
-    assertThat(said.code()).as(said.text()).isZero();
-    assertThat(
-            said.text()
-                .lines()
-                .skip(1)
-                .findFirst()
-                .orElseThrow()
-                .matches("  warning: .* invalid. --strict .*"))
-        .as(said.text())
-        .isEqualTo(isInvalid);
-    assertThat(Said.of("--format edn --strict", history).code()).isEqualTo(isInvalid ? 1 : 0);
+    assertThat(Said.of("--format edn", history).code()).isEqualTo(isInvalid ? 1 : 0);
   }
 
   @ParameterizedTest

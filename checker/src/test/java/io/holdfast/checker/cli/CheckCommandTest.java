@@ -52,9 +52,9 @@ class CheckCommandTest {
         {"process":1,"type":"ok","f":"read","key":"a\\u202Eb","value":7}
         """
             .getBytes(StandardCharsets.UTF_8);
-    assertThat(run("--model", "register", "-")).isEqualTo(1);
+    assertThat(run("--model", "register:nil", "-")).isEqualTo(1);
     assertThat(text(out)).contains("key a<U+202E>b").doesNotContain(Character.toString(0x202E));
-    assertThat(run("--json", "--model", "register", "-")).isEqualTo(1);
+    assertThat(run("--json", "--model", "register:nil", "-")).isEqualTo(1);
     assertThat(text(out)).contains("a\\u202Eb").doesNotContain(Character.toString(0x202E));
   }
 

@@ -45,8 +45,8 @@ class JoinTest {
   @Test
   void filesStaySeparateUnlessTheyAreJoined() throws IOException {
     Said separate = check("--verdict-only", GET, PUT);
-    assertThat(separate.code()).isEqualTo(1);
-    assertThat(separate.text()).contains("pass --join").doesNotContain("initial value");
+    assertThat(separate.code()).isEqualTo(2);
+    assertThat(separate.text()).contains("pass --join");
 
     Said joined = check("--join", GET, "", PUT, "op,call,return\n");
     assertThat(joined.code()).as(joined.text()).isZero();
@@ -92,5 +92,14 @@ class JoinTest {
       words.add(Files.writeString(folder.resolve("" + i), texts[i]).toString());
     }
     return Said.run("", words.toArray(String[]::new));
+  }
+
+  @Test
+  void validFilesOfOneClientEachAreRefusedUnlessTheyAreCalledSeparate() throws IOException {
+    String[] files = {"client,op,call,return\n1,lock,1,2\n", "client,op,call,return\n2,lock,3,4\n"};
+
+    assertThat(check("--verdict-only", files).code()).isEqualTo(2);
+    assertThat(check("--no-join", files).code()).isZero();
+    assertThat(check("--join", files).code()).isEqualTo(1);
   }
 }

@@ -17,12 +17,12 @@ class OutputsTest {
   @ParameterizedTest
   @CsvSource({
     "3, --strict, valid, 0, false",
-    "2, --strict, invalid, 1, false",
-    "4, --strict, ambiguous, 2, false",
-    "4, --result incr=ignored, valid, 0, true",
-    "3, --strict-results, unchecked, 2, true"
+    "2, --result incr=value, invalid, 1, false",
+    "4, --strict-results, ambiguous, 2, false",
+    "4, --result incr=ignored, valid, 0, false",
+    "'', --model counter, unchecked, 2, true"
   })
-  void allHaveOneConclusion(int third, String options, String word, int code, boolean unchecked)
+  void allHaveOneConclusion(String third, String options, String word, int code, boolean unchecked)
       throws IOException {
     String history = "op,output,call,return\nincr,1,0,1\nincr,2,2,3\nincr," + third + ",4,5\n";
     Path page = folder.resolve("r.html");
@@ -34,7 +34,7 @@ class OutputsTest {
     assertThat(said.code()).isEqualTo(code);
     String line = said.text().lines().findFirst().orElseThrow();
     assertThat(line).startsWith(word + " ");
-    assertThat(line.endsWith(Checked.UNCHECKED)).isEqualTo(unchecked);
+    assertThat(said.text().contains("not checked: ")).isEqualTo(unchecked);
     assertThat(json.at("/files/0/conclusion").asText()).isEqualTo(word);
     assertThat(json.at("/files/0/unchecked").asBoolean()).isEqualTo(unchecked);
     assertThat(page)

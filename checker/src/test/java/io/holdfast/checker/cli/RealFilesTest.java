@@ -126,7 +126,7 @@ class RealFilesTest {
   @Test
   void bytesOfAnotherEncodingMatterOnlyInOperations() {
     String log = VALID.replaceAll("(?m)^", "INFO [worker] jepsen.print: ");
-    String edn = "{:process 0, :type :invoke, :f :write, :value 1}\r\n";
+    String edn = "{:process 0, :type :invoke, :f :write, :value 1}\r\n{:process 0, :type :ok}\r\n";
     Map<String, Integer> codes =
         Map.of(
             log + "WARN [main] jepsen.core: \u00e9\n",
@@ -225,6 +225,8 @@ class RealFilesTest {
         """
         {"process":1,"type":"invoke","f":"acquire","key":"jobs/*SCRIPT*/\\ud83d"}
         {"process":1,"type":"info","error":"%s","peer":"n3"}
+        {"process":2,"type":"invoke","f":"acquire","key":"other"}
+        {"process":2,"type":"ok"}
         """
             .formatted("\uD83D\uDE00".repeat(200));
     assertThat(run(stream(history), "--report", at("r.html"), "-")).isZero();

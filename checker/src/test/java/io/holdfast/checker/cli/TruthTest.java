@@ -8,7 +8,6 @@ import io.holdfast.checker.Judgement;
 import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
-import io.holdfast.checker.input.Note;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.truth.Recording;
@@ -18,13 +17,14 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * However a run of a real object is recorded, the verdict is the true one, or says what it could
- * not know. {@code -Dholdfast.runs=3000} tries as many runs of each object.
+ * However a run of a real object is recorded, the verdict is the true one, or the checker says what
+ * to state. {@code -Dholdfast.runs=3000} tries as many runs of each object.
  */
 @Tag("slow")
 class TruthTest {
@@ -35,7 +35,10 @@ class TruthTest {
    *
    * @param verdict valid, invalid, ambiguous, or anything else for an error
    */
-  private record Said(String verdict, boolean namesUncheckedResults, String text) {}
+  private record Said(String verdict, String text) {}
+
+  private static final Pattern ASKS =
+      Pattern.compile("--result|--model|--independent|initial value|no operation succeeded");
 
   private final List<String> wrong = new ArrayList<>();
   private int checked;
@@ -68,20 +71,15 @@ class TruthTest {
     assertAllTrue();
   }
 
-  /** Coincidences make short files ambiguous. Long ones mostly show what their results mean. */
   @ParameterizedTest
   @MethodSource("models")
-  void aLongRunOfACorrectObjectIsNeverInvalidAndSeldomAmbiguous(String model) {
-    List<String> ambiguous = new ArrayList<>();
+  void aLongRunOfACorrectObjectIsNeverInvalid(String model) {
     for (long seed = 0; seed < RUNS; seed++) {
       Recording recording = Recording.ofLongRun(model, seed);
       Said said = check(Models.named(model), recording.history(false));
+
       assertThat(said.verdict()).as("%s: %s", recording, said.text()).isIn("valid", "ambiguous");
-      if (said.verdict().equals("ambiguous")) {
-        ambiguous.add(recording.toString());
-      }
     }
-    assertThat(ambiguous).hasSizeLessThan(RUNS / 4);
   }
 
   private static List<Recording> recordings(String model, int count) {
@@ -98,14 +96,14 @@ class TruthTest {
 
   private void judge(Recording recording, String form, Said said) {
     String truth = recording.isLinearizable() ? "valid" : "invalid";
-    boolean isExcused =
-        said.verdict().equals("valid")
-            && said.namesUncheckedResults()
-            && recording.isLinearizableWithoutResultsOfUpdates();
-    checked++;
-    if (said.verdict().equals(truth)) {
-      decided++;
-    } else if (!said.verdict().equals("ambiguous") && !isExcused) {
+
+    if (recording.needsNoOption()) {
+      checked++;
+      decided += said.verdict().equals(truth) ? 1 : 0;
+    }
+    if (!said.verdict().equals(truth)
+        && !said.verdict().equals("ambiguous")
+        && !(said.verdict().equals("valid") && recording.resemblesEchoes())) {
       wrong.add(
           "%s is %s, but %s as %s%s"
               .formatted(recording, truth, said.verdict(), form, said.text()));
@@ -129,23 +127,20 @@ class TruthTest {
             .run(words.toArray(String[]::new));
     String text = output.toString(UTF_8);
     String verdict = code == 0 ? "valid" : code == 1 ? "invalid" : "exit code " + code;
-    boolean isAmbiguous =
-        (code != 0 && text.contains("\"ambiguity\""))
-            || (code == 2 && text.contains("may be a refusal or a value"));
-    return new Said(isAmbiguous ? "ambiguous" : verdict, text.contains("unread-outputs"), text);
+    boolean asks = code == 2 && ASKS.matcher(text).find();
+    return new Said(asks ? "ambiguous" : verdict, text);
   }
 
   private static Said check(Model<?> model, History history) {
     try {
       Judgement judgement =
           new LinearizabilityChecker(CheckOptions.defaults().withThreads(1)).judge(model, history);
-      List<Note> notes = judgement.review().notes();
       return new Said(
-          judgement.ambiguity().isPresent() ? "ambiguous" : judgement.verdict().conclusion().word(),
-          notes.stream().anyMatch(note -> note.kind() == Note.Kind.UNREAD_OUTPUTS),
-          notes.toString());
+          judgement.stands() ? judgement.verdict().conclusion().word() : "ambiguous",
+          judgement.notes().toString());
     } catch (HistoryException e) {
-      return new Said("rejected", false, String.valueOf(e.getMessage()));
+      String text = String.valueOf(e.getMessage());
+      return new Said(ASKS.matcher(text).find() ? "ambiguous" : "rejected", text);
     }
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A further impossible result does not make an invalid history valid. {@code -Dholdfast.runs=1000}
- * tries as many runs of each object, and the test prints its counts.
+ * tries as many runs of each object.
  */
 class WorseHistoryTest {
   private static final int RUNS = Integer.getInteger("holdfast.runs", 20);
@@ -24,18 +24,12 @@ class WorseHistoryTest {
   private int tried;
 
   @Test
-  void neverWithStrict() {
-    worsen("--strict-results");
+  void aFurtherWrongResultNeverMakesAHistoryValid() {
+    worsen();
     assertThat(improved.stream().min(Comparator.comparing(String::length))).isEmpty();
   }
 
-  @Test
-  void seldomWithoutIt() {
-    worsen("--strict");
-    assertThat(improved).hasSizeLessThanOrEqualTo(tried / 100);
-  }
-
-  private void worsen(String option) {
+  private void worsen() {
     for (String model : Recording.MODELS) {
       // Only these have results of updates that can mean several things.
       boolean hasMeanings = model.matches("register|cas-register|kv|counter");
@@ -45,17 +39,14 @@ class WorseHistoryTest {
             seed / 10 % 2 == 0
                 ? Recording.ofLongFaultyRun(model, seed)
                 : new Recording(model, seed);
-        worsen(
-            recording.events(), "--verdict-only --model " + model + " " + option, new Random(seed));
+        worsen(recording.events(), "--verdict-only --model " + model, new Random(seed));
       }
       assertThat(tried).as("invalid histories of %s", model).isGreaterThan(before);
     }
-    System.out.printf(
-        "%s: %d of %d invalid histories became valid%n", option, improved.size(), tried);
   }
 
   private void worsen(List<Map<String, @Nullable Object>> events, String options, Random random) {
-    if (Said.of(options, Recording.text(events)).code() != 1) {
+    if (Said.of(options, Recording.text(events)).code() == 0) {
       return;
     }
     for (int i = 0; i < FAULTS_PER_RUN; i++) {

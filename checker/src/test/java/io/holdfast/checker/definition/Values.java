@@ -123,7 +123,7 @@ final class Values {
               after.put(access.get(1), access.get(2));
             } else {
               Object seen = access.get(2) == Nil.OBSERVED ? null : access.get(2);
-              fits &= access.get(2) == null || equal(seen, after.get(access.get(1)));
+              fits &= operation.output() == null || equal(seen, after.get(access.get(1)));
             }
           }
           return onlyIf(fits, after);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
+import io.holdfast.checker.Searched;
 import io.holdfast.checker.definition.EveryOrder;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.model.ForcedOrderModel;
@@ -97,7 +98,7 @@ class DifferentialTest {
               .orElseThrow();
       demand(found == expected, "search says " + found, model, seed);
     }
-    Verdict verdict = new LinearizabilityChecker(VERDICT_ONLY).check(model, history);
+    Verdict verdict = Searched.by(new LinearizabilityChecker(VERDICT_ONLY), model, history);
     demand(verdict.conclusion() == expected, "the checker differs", model, seed);
     if (verdict.partitions().get(0).method() == Method.FORCED_ORDER) {
       forced.increment();
@@ -116,7 +117,8 @@ class DifferentialTest {
             .withExplanationLimit(Duration.ofHours(1));
     for (boolean fastPath : new boolean[] {false, true}) {
       Verdict verdict =
-          new LinearizabilityChecker(options.withForcedOrder(fastPath)).check(model, history);
+          Searched.by(
+              new LinearizabilityChecker(options.withForcedOrder(fastPath)), model, history);
       demand(verdict.conclusion() == expected, "the checker differs", model, seed);
       if (verdict.partitions().get(0).evidence() instanceof Counterexample counterexample) {
         int[] kept = counterexample.minimal();

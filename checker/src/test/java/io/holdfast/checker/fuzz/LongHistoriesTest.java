@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
+import io.holdfast.checker.Searched;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Models;
@@ -34,8 +35,10 @@ class LongHistoriesTest {
           .filteredOn(operation -> operation.outcome() == Outcome.UNKNOWN)
           .hasSizeGreaterThan(200);
       assertThat(
-              new LinearizabilityChecker(CheckOptions.defaults())
-                  .check(Models.named(model), history)
+              Searched.by(
+                      new LinearizabilityChecker(CheckOptions.defaults()),
+                      Models.named(model),
+                      history)
                   .conclusion())
           .as("seed %d", seed)
           .isEqualTo(Conclusion.VALID);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
+import io.holdfast.checker.Searched;
 import io.holdfast.checker.fuzz.LossyLock.Fault;
 import io.holdfast.checker.fuzz.LossyLock.Setup;
 import io.holdfast.checker.fuzz.LossyLock.Trait;
@@ -65,7 +66,7 @@ class LossyHistoriesTest {
             : List.of(traitNames.split(" ", -1)).stream().map(Trait::valueOf).toList());
     for (long seed = 0; seed < 2; seed++) {
       History history = history(model, traits, Fault.NONE, seed);
-      assertThat(CHECKER.check(Models.named(model), history).conclusion())
+      assertThat(Searched.by(CHECKER, Models.named(model), history).conclusion())
           .isEqualTo(Conclusion.VALID);
     }
   }
@@ -75,7 +76,8 @@ class LossyHistoriesTest {
   void aSurplusGrantIsNamedWithoutASearch(String model) {
     History history = history(model, Set.of(), Fault.SURPLUS_GRANT, 1);
 
-    PartitionVerdict verdict = CHECKER.check(Models.named(model), history).partitions().get(0);
+    PartitionVerdict verdict =
+        Searched.by(CHECKER, Models.named(model), history).partitions().get(0);
 
     assertThat(verdict.method()).isEqualTo(Method.FORCED_ORDER);
     Counterexample why = (Counterexample) verdict.evidence();
@@ -94,7 +96,7 @@ class LossyHistoriesTest {
       Fault fault = seed % 2 == 0 ? Fault.FALSE_REFUSAL : Fault.LOST_HOLD;
       History history = history(model, Set.of(Trait.CLIENTS_DIE, Trait.EXPIRY), fault, seed);
 
-      Verdict verdict = CHECKER.check(Models.named(model), history);
+      Verdict verdict = Searched.by(CHECKER, Models.named(model), history);
 
       assertThat(verdict.conclusion()).isNotEqualTo(Conclusion.UNKNOWN);
       PartitionVerdict lock = verdict.partitions().get(0);
@@ -132,7 +134,7 @@ class LossyHistoriesTest {
       builder.ok(process, null, 0);
     }
 
-    Verdict verdict = CHECKER.check(Models.named("semaphore:3"), builder.build());
+    Verdict verdict = Searched.by(CHECKER, Models.named("semaphore:3"), builder.build());
 
     assertThat(verdict.conclusion()).isEqualTo(expected);
     if (expected == Conclusion.INVALID) {
@@ -165,7 +167,7 @@ class LossyHistoriesTest {
     builder.invoke(0, "acquire", "", null, 0);
     builder.ok(0, LockValue.token(isFresh ? 41 : 40), 0);
 
-    assertThat(CHECKER.check(Models.named("rw-lock"), builder.build()).conclusion())
+    assertThat(Searched.by(CHECKER, Models.named("rw-lock"), builder.build()).conclusion())
         .isEqualTo(expected);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
+import io.holdfast.checker.Searched;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.LockValue;
@@ -14,8 +15,10 @@ import io.holdfast.checker.input.Review;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Step;
+import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
 import io.holdfast.checker.verdict.Evidence.Moment;
+import io.holdfast.checker.verdict.Verdict;
 import io.holdfast.checker.verdict.Violation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,7 +117,7 @@ class TrueExplanationsTest {
     Model<?> model = Models.named(name);
     int judged = 0;
     for (long seed = 0; seed < count; seed++) {
-      History history = Review.of(model, histories.apply(seed)).history();
+      History history = explained(model, histories.apply(seed));
       for (boolean shortcuts : new boolean[] {true, false}) {
         Counterexample why = explained(model, history, shortcuts).orElse(null);
         if (why != null) {
@@ -144,7 +147,7 @@ class TrueExplanationsTest {
   private static Optional<Counterexample> explained(
       Model<?> model, History history, boolean shortcuts) {
     return Optional.of(new LinearizabilityChecker(OPTIONS.withForcedOrder(shortcuts)))
-        .map(checker -> checker.check(model, history).partitions().get(0).evidence())
+        .map(checker -> Searched.by(checker, model, history).partitions().get(0).evidence())
         .filter(Counterexample.class::isInstance)
         .map(Counterexample.class::cast);
   }
@@ -364,5 +367,19 @@ class TrueExplanationsTest {
           .extracting(it -> LockValue.tokenOf(it.output()))
           .anyMatch(told -> said == LockValue.NONE || told == LockValue.NONE || told == said);
     }
+  }
+
+  /**
+   * The reading that a counterexample is about: it needs no assumed meaning if it can do without.
+   */
+  private static History explained(Model<?> model, History recorded) {
+    Review declared = Review.of(model, recorded);
+    if (declared.assumedMeanings().isEmpty()) {
+      return declared.history();
+    }
+    History certain = declared.withoutAssumedMeanings().history();
+    Verdict without =
+        Searched.by(new LinearizabilityChecker(CheckOptions.defaults()), model, certain);
+    return without.conclusion() == Conclusion.INVALID ? certain : declared.history();
   }
 }

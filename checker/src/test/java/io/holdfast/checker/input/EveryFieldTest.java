@@ -21,17 +21,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Changing one recorded field changes what the model does with the operation, or a note names the
- * field. The test observes steps, so a declaration that claims a field which no step reads fails.
+ * Changing one recorded field of a success changes what the model does with the operation, or a
+ * note names the field. The test observes steps, so a declaration that claims a field which no step
+ * reads fails.
  */
 class EveryFieldTest {
-  private static final int RUNS = Integer.getInteger("holdfast.runs", 10);
+  private static final int RUNS = Integer.getInteger("holdfast.runs", 20);
   private static final List<String> FIELDS =
       Stream.concat(LockValue.FIELDS.stream(), Stream.of("color")).toList();
 
@@ -52,6 +54,10 @@ class EveryFieldTest {
       List<Map<String, @Nullable Object>> events = new Recording(name, seed).events();
       if (isLock && seed % 2 == 0) {
         events.addAll(0, otherOperations(name));
+      }
+      if (name.endsWith("-lock")
+          && events.stream().anyMatch(it -> Objects.equals(it.get("value"), 0L))) {
+        continue; // The model refuses a grant without a token.
       }
       HistoryReader.Reading before = read(model, events);
       List<Faults.Pair> operations = Faults.operations(events);
@@ -150,7 +156,9 @@ class EveryFieldTest {
     }
     Operation old = before.history().operation(id);
     Operation changed = after.history().operation(id);
-    if (model.problem(changed) != null || old.outcome() != changed.outcome()) {
+    if (model.problem(changed) != null
+        || old.outcome() != changed.outcome()
+        || old.outcome() != Outcome.OK) {
       return;
     }
     Set<S> states = states(model, before);
@@ -159,24 +167,22 @@ class EveryFieldTest {
       Operation add = new Operation(0, 0, "add", "", changed.input(), null, Outcome.OK, 0, 1, 0, 1);
       states.add(((Step.To<S>) model.step(model.initial(), add)).state());
     }
-    List<Object> steps = old.outcome() == Outcome.OK ? steps(model, states, old) : List.of();
-    if (old.outcome() == Outcome.OK && steps.stream().allMatch(Boolean.FALSE::equals)) {
+    List<Object> steps = steps(model, states, old);
+    if (steps.stream().allMatch(Boolean.FALSE::equals)) {
       return; // An operation that is impossible anyway shows nothing.
     }
     tried++;
-    // A failure does not act on its request, so there the model need only get it.
-    boolean isUsed =
-        old.outcome() == Outcome.OK
-            ? !steps.equals(steps(model, states, changed))
-            : !Objects.equals(old.input(), changed.input());
+    boolean isUsed = !steps.equals(steps(model, states, changed));
     String names =
         "(?s).*(4040|zz|request of "
             + old.function()
-            + "|result of "
+            + "|argument of "
             + old.function()
             + (field.isEmpty() ? "" : "|" + field)
             + ").*";
-    if (!isUsed && after.notes().stream().noneMatch(note -> note.text().matches(names))) {
+    if (!isUsed
+        && after.notes().stream()
+            .noneMatch(note -> note.kind() == Note.Kind.UNCHECKED || note.text().matches(names))) {
       silent.add(changed + "\n" + Recording.text(events) + after.notes());
     }
   }
@@ -206,7 +212,10 @@ class EveryFieldTest {
   private static HistoryReader.Reading read(
       Model<?> model, List<Map<String, @Nullable Object>> events) {
     ReadOptions options =
-        new ReadOptions(Optional.of(Format.JSON_LINES), Optional.of(false), Optional.of(true));
+        ReadOptions.defaults()
+            .withFormat(Format.JSON_LINES)
+            .withIndependent(false)
+            .withTtlUnit(TimeUnit.MILLISECONDS);
     return HistoryReader.readStream(
         "h",
         new ByteArrayInputStream(Recording.text(events).getBytes(UTF_8)),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
+import io.holdfast.checker.Searched;
 import io.holdfast.checker.fuzz.RandomHistories;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.model.Models;
@@ -13,9 +14,9 @@ import io.holdfast.checker.verdict.Conclusion;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,13 +40,23 @@ class EveryFormatTest {
       seen.add(expected);
       Random random = new Random(seed);
       for (int program = 0; program < PROGRAMS; program++) {
-        assertThat(judge(model, JavaProgram.record(history, random)))
+        ReadOptions inMillis = ReadOptions.defaults().withTtlUnit(TimeUnit.MILLISECONDS);
+        assertThat(
+                judge(
+                    model,
+                    Review.of(Models.named(model), JavaProgram.record(history, random), inMillis)
+                        .history()))
             .as("seed %s through the builder: %s", seed, history.operations())
             .isEqualTo(expected);
       }
       boolean pairs = seed % 2 == 1;
-      Optional<Boolean> split = pairs ? Optional.of(true) : Optional.empty();
-      ReadOptions options = new ReadOptions(Optional.empty(), split, Optional.of(true));
+      ReadOptions options =
+          ReadOptions.defaults()
+              .withTtlUnit(TimeUnit.MILLISECONDS)
+              .withTimeUnit(TimeUnit.NANOSECONDS)
+              .withIgnoredColumn("node")
+              .withIgnoredColumn("trace");
+      options = pairs ? options.withIndependent(true) : options;
       for (Written written : Written.values()) {
         String text = written.text(history, pairs, new Random(seed));
         HistoryReader.Reading reading =
@@ -78,6 +89,7 @@ class EveryFormatTest {
   private static Conclusion judge(String model, History history) {
     CheckOptions options =
         CheckOptions.defaults().withThreads(1).withExplanationLimit(Duration.ZERO);
-    return new LinearizabilityChecker(options).check(Models.named(model), history).conclusion();
+    return Searched.by(new LinearizabilityChecker(options), Models.named(model), history)
+        .conclusion();
   }
 }

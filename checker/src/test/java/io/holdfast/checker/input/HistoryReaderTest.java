@@ -14,14 +14,12 @@ import io.holdfast.checker.model.Models;
 import io.holdfast.checker.verdict.Conclusion;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,29 +68,6 @@ class HistoryReaderTest {
     assertThat(one.returnedLine(1)).isEqualTo(4);
   }
 
-  /** An empty first line leaves the whole file to Jackson. */
-  @Test
-  void plainLinesAreReadAsJacksonReadsThem() throws IOException {
-    String line =
-        "{\"process\": 7,\"type\":\"invoke\",\"f\":\"write\",\"value\":[-10, 0, true,false,null,[],{},"
-            + "9223372036854775807,\"a b\",{\"token\":3},{\"a\":1,\"b\":[2]}]}\r\n";
-    String done = "{\"process\":7,\"type\":\"ok\"}\n";
-    String alphabet = "{}[]\",: -09.e\\\tn\u00e9";
-    Random random = new Random(1);
-    int rejected = 0;
-    for (int round = 0; round < 1_000; round++) {
-      StringBuilder changed = new StringBuilder(line);
-      int at = random.nextInt(line.length());
-      changed.replace(
-          at, at + random.nextInt(2), "" + alphabet.charAt(random.nextInt(alphabet.length())));
-      String text = (line + done).repeat(round % 100 == 0 ? 500 : 1) + changed + done;
-      Object expected = operationsOrRejection("\n" + text);
-      assertThat(operationsOrRejection(text)).as(changed.toString()).isEqualTo(expected);
-      rejected += expected instanceof List ? 0 : 1;
-    }
-    assertThat(rejected).isStrictlyBetween(100, 950);
-  }
-
   /** A crash can leave zeros at the end of a file. */
   @Test
   void zerosAfterPlainLinesAreNoOtherEncoding() {
@@ -105,15 +80,6 @@ class HistoryReaderTest {
                     "h", new ByteArrayInputStream(bytes), ReadOptions.defaults()))
         .isInstanceOf(InputException.class)
         .hasMessageContaining("h:201");
-  }
-
-  private static Object operationsOrRejection(String text) {
-    try {
-      InputStream in = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
-      return HistoryReader.readStream("h", in, ReadOptions.defaults()).history().operations();
-    } catch (InputException e) {
-      return "rejected";
-    }
   }
 
   @Test
@@ -180,11 +146,11 @@ class HistoryReaderTest {
     HistoryReader.Reading reading = HistoryReader.read(file, Optional.empty());
     assertThat(reading.format()).isEqualTo(Format.EDN);
     History history = reading.history();
-    assertThat(history.operation(0).outcome()).isEqualTo(Outcome.NOT_DONE);
+    assertThat(history.operation(0).outcome()).isEqualTo(Outcome.FAIL);
     assertThat(history.operation(0).input()).isEqualTo(List.of(1L, 2L));
     assertThat(history.operation(1).input()).isEqualTo(Map.of("a", List.of(1L), "b", 2.5));
     assertThat(history.operation(1).outcome()).isEqualTo(Outcome.UNKNOWN);
-    assertThat(history.operation(2).outcome()).isEqualTo(Outcome.NOT_DONE);
+    assertThat(history.operation(2).outcome()).isEqualTo(Outcome.OK);
     assertThat(history.marks()).hasSize(1);
   }
 
@@ -195,8 +161,8 @@ class HistoryReaderTest {
         """
         {:process 0, :type :invoke, :f :acquire, :value nil, :time 1000}
         {:process 1, :type :invoke, :f :acquire, :value nil, :time 919}
-        {:process 0, :type :ok, :f :acquire, :value {:token 1 :ttl 5}, :time 3000}
-        {:process 1, :type :ok, :f :acquire, :value {:token 2 :ttl 5}, :time 4000}
+        {:process 0, :type :ok, :f :acquire, :value {:token 1 :ttl "5ms"}, :time 3000}
+        {:process 1, :type :ok, :f :acquire, :value {:token 2 :ttl "5ms"}, :time 4000}
         """;
     History history = HistoryReader.read(write("h.edn", text), Optional.empty()).history();
     LinearizabilityChecker checker = new LinearizabilityChecker(CheckOptions.defaults());

@@ -63,17 +63,29 @@ public final class ReaderFuzzer {
       bytes[random.nextInt(bytes.length)] ^= (byte) random.nextInt(2);
     }
     ReadOptions options =
-        new ReadOptions(
-            random.nextBoolean() ? Optional.of(target.format) : Optional.empty(),
-            random.nextInt(8) == 0 ? Optional.of(true) : Optional.empty(),
-            Optional.empty());
+        ReadOptions.defaults().withIgnoredColumn("node").withIgnoredColumn("trace");
+    options = random.nextBoolean() ? options.withFormat(target.format) : options;
+    options = random.nextInt(8) == 0 ? options.withIndependent(true) : options;
     try {
       HistoryReader.readStream("fuzzed", new ByteArrayInputStream(bytes), options);
+      HistoryReader.readStream(
+          "fuzzed", new ByteArrayInputStream(bytes), options, Optional.empty());
       return false;
     } catch (InputException refusal) {
       return true;
     } catch (RuntimeException | StackOverflowError e) {
-      throw new AssertionError(target + ", seed " + seed + ":\n" + text, e);
+      throw new AssertionError(
+          target
+              + ", seed "
+              + seed
+              + ": "
+              + e
+              + " "
+              + e.getStackTrace()[0]
+              + e.getStackTrace()[2]
+              + "\n"
+              + text,
+          e);
     }
   }
 

@@ -1,6 +1,5 @@
 package io.holdfast.checker.input;
 
-import static io.holdfast.checker.history.LockValue.NONE;
 import static io.holdfast.checker.verdict.Conclusion.INVALID;
 import static io.holdfast.checker.verdict.Conclusion.VALID;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -17,6 +16,7 @@ import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.history.Values;
 import io.holdfast.checker.input.HistoryReader.Reading;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
@@ -49,8 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReviewTest {
-  private static final ReadOptions OPTIONS =
-      new ReadOptions(Optional.empty(), Optional.empty(), Optional.empty());
+  private static final ReadOptions OPTIONS = ReadOptions.defaults();
 
   private HistoryBuilder builder = new HistoryBuilder();
   private long now;
@@ -140,7 +139,7 @@ class ReviewTest {
     Model<?> model = Register.withCas(false);
     assertThatThrownBy(() -> judge(model, history))
         .isInstanceOf(HistoryException.class)
-        .hasMessageContainingAll("ambiguous", "cas=previous", "cas=status");
+        .hasMessageContainingAll("ambiguous", "cas=status", "previous");
     Review previous = Review.of(model, history, OPTIONS.withResult("compareAndSet", "previous"));
     assertThat(judge(model, previous.history())).isEqualTo(VALID);
     Review status = Review.of(model, history, OPTIONS.withResult("cas", "status"));
@@ -173,7 +172,7 @@ class ReviewTest {
   }
 
   @Test
-  void aModelThatAsksForRecordedValuesGetsEveryCompletedOperationOfAFile() {
+  void aUsersModelGetsEveryCompletedOperationOfAFile() {
     String text =
         """
         client,op,key,input,output,outcome,call,return
@@ -186,7 +185,7 @@ class ReviewTest {
         """;
     List<Operation> seen = new ArrayList<>();
     History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
-    assertThat(judge(observer(seen, true), history)).isEqualTo(VALID);
+    assertThat(judge(observer(seen), history)).isEqualTo(VALID);
     assertThat(seen.stream().distinct().sorted(Comparator.comparing(Operation::id)))
         .extracting(Operation::key, Operation::input, Operation::output, Operation::outcome)
         .containsExactly(
@@ -204,43 +203,17 @@ class ReviewTest {
         "op,input,outcome,error,call,return\nput,1,fail,full,0,1\nput,1,fail,closed,2,3\n",
         "0 :invoke :put 1\n0 :fail :put 1 full\n0 :invoke :put 1\n0 :fail :put 1 closed\n"
       })
-  void aFailureWithAnErrorReachesOnlyAModelThatAsksForRecordedValues(String text) {
+  void aFailureWithAnErrorReachesAUsersModel(String text) {
     History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
     List<Operation> seen = new ArrayList<>();
-    assertThat(judge(observer(seen, false), history)).isEqualTo(VALID);
-    assertThat(seen).isEmpty();
-    Model<Integer> model = observer(seen, true);
-    assertThat(judge(model, history)).isEqualTo(VALID);
+
+    Model<Integer> model = observer(seen);
+    assertThatThrownBy(() -> judge(model, history)).hasMessageContaining("no operation succeeded");
     assertThat(seen)
         .extracting(Operation::outcome, Operation::error)
         .containsOnly(tuple(Outcome.FAIL, "full"), tuple(Outcome.FAIL, "closed"));
     assertThat(Review.of(model, history).history().operations().stream().map(model::signature))
         .doesNotHaveDuplicates();
-  }
-
-  @Test
-  void aModelThatDoesNotAskGetsTheFormsOfTheReleases() {
-    String text =
-        """
-        client,op,input,output,call,return
-        0,dequeue,,,0,1
-        0,cas,"[1.50,2]",1,2,3
-        0,get,,7,4,5
-        0,put,1.50,ok,6,7
-        0,acquire,"{""limit"":3}",yes,8,9
-        0,acquire,exclusive,,10,11
-        """;
-    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
-    LockValue limit = new LockValue(NONE, NONE, NONE, null, NONE, 3);
-    assertThat(Review.of(observer(new ArrayList<>(), false), history).history().operations())
-        .extracting(Operation::input, Operation::output, Operation::outcome)
-        .containsExactly(
-            tuple(null, null, Outcome.FAIL),
-            tuple(List.of(1.5, 2L), true, Outcome.OK),
-            tuple(null, "7", Outcome.OK),
-            tuple("1.50", null, Outcome.OK),
-            tuple(limit, true, Outcome.OK),
-            tuple(null, null, Outcome.OK));
   }
 
   @Test
@@ -255,7 +228,7 @@ class ReviewTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "op,value,result,call,return\nPut,a,false,0,1\nGet,,a,2,3\n",
+        "op,value,result,call,return\nPut,a,failed,0,1\nGet,,a,2,3\n",
         "op,value,call,return\nPut,1.0,0,1\nGet,1,2,3\n",
         "op,value,call,return\nOffer,1,0,1\nOffer,2,2,3\nPoll,,4,5\n",
         "0 :invoke :TryLock nil\n0 :fail :TryLock nil\n"
@@ -278,9 +251,7 @@ class ReviewTest {
     "poll,,",
     "delete,false,false",
     "Put,false,false",
-    "tryLock,-1,-1",
-    "acquire,\"yes\",true",
-    "add,\"false\",false"
+    "tryLock,-1,-1"
   })
   void aUsersModelGetsARecordWithoutAnOutcomeAsOk(
       String function, @Nullable String written, @Nullable String output, @TempDir Path folder)
@@ -354,7 +325,7 @@ class ReviewTest {
             HistoryReader.readStream("h", stream(text), OPTIONS))) {
       assertThat(Models.guess(guessed.history())).contains(name);
       assertThat(judge(model, guessed.history())).isEqualTo(expected);
-      assertThat(guessed.notes()).isEqualTo(named.notes());
+      assertThat(Review.of(model, guessed.history()).notes()).isEqualTo(named.notes());
     }
   }
 
@@ -364,17 +335,6 @@ class ReviewTest {
     assertThatThrownBy(() -> HistoryReader.readStream("h", zeros, OPTIONS))
         .hasMessageContaining("binary file");
     assertThat(zeros).isNotEmpty();
-  }
-
-  @Test
-  void aListIsAppendedAsItsTextWithANote() {
-    ok("append", List.of(1), null);
-    ok("get", null, List.of(1));
-    History history = builder.build();
-    assertThat(judge(Models.named("kv"), history)).isEqualTo(VALID);
-    assertThat(Review.of(Models.named("kv"), history).notes())
-        .extracting(Note::kind)
-        .containsExactly(Note.Kind.APPENDED_LISTS);
   }
 
   @Test
@@ -392,10 +352,10 @@ class ReviewTest {
     ok("put", "a", null);
     ok("delete", null, false);
     assertThatThrownBy(() -> judge(Models.named("kv")))
-        .hasMessageContainingAll("ambiguous", "delete=status", "delete=existed");
+        .hasMessageContainingAll("ambiguous", "delete=existed", "status");
     String text = "op,value,result,call,return\nadd,1,true,0,1\ndelete,1,false,2,3\n";
     History set = HistoryReader.readStream("h", stream(text), OPTIONS).history();
-    assertThat(judge(Models.named("set"), set)).isEqualTo(INVALID);
+    assertThatThrownBy(() -> judge(Models.named("set"), set)).hasMessageContaining("delete=value");
   }
 
   @Test
@@ -406,50 +366,14 @@ class ReviewTest {
   }
 
   @Test
-  void aModelOfAReleaseGetsPairsThatProveNoKeysOnlyWhole() {
-    String text = "op,input,output,call,return\nlink,[1 2],true,0,1\nlink,[2 3],false,2,3\n";
-    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
-    List<Operation> seen = new ArrayList<>();
-    assertThat(judge(observer(seen, false), history)).isEqualTo(VALID);
-    assertThat(seen).extracting(Operation::input).containsOnly(List.of(1L, 2L), List.of(2L, 3L));
-    assertThat(Review.of(observer(seen, true), history).alternatives()).isNotEmpty();
-  }
-
-  @Test
-  void aModelOfAReleaseGetsACasThatFailedOnTheWordFailed() {
-    String text = "op,input,output,call,return\ncas,[:failed :done],failed,0,1\n";
-    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
-    Review review = Review.of(observer(new ArrayList<>(), false), history);
-    assertThat(review.history().outcome(0)).isEqualTo(Outcome.FAIL);
-  }
-
-  @Test
   void aValueBesideAStatusReachesAModelInNormalFormOrIsNamed() {
     String text = "op,input,result,value,call,return\nread,,ok,1.50,0,1\n";
     History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
     assertThat(history.operation(0).output()).isEqualTo(1.5);
-    assertThat(Review.of(observer(new ArrayList<>(), true), history).notes())
-        .extracting(Note::text)
-        .contains("unknown fields were ignored: value");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"output, false, true", "output, 0, true", "ok, false, false"})
-  void aNoteOffersTheOptionForResultsOnlyWhereThatHasAnEffect(
-      String field, String answer, boolean offered) {
-    String text = "op,input,%s,call,return\ncas,[1 2],%s,0,1\n".formatted(field, answer);
-    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
-
-    assertThat(Review.of(observer(new ArrayList<>(), false), history).notes())
-        .extracting(Note::text)
-        .anyMatch(note -> note.contains("failed"))
-        .noneMatch(note -> note.contains("--result"));
-    assertThat(
-            Review.of(Models.named("cas-register"), history)
-                .notes()
-                .toString()
-                .contains("--result"))
-        .isEqualTo(offered);
+    assertThat(Review.of(observer(new ArrayList<>()), history).unchecked())
+        .singleElement()
+        .asString()
+        .contains("--ignore-column value");
   }
 
   private static InputStream stream(String text) {
@@ -464,7 +388,7 @@ class ReviewTest {
     ok("cas", input, false);
     ok("Acquire", fields, bytes);
     List<Operation> seen = new ArrayList<>();
-    assertThat(judge(observer(seen, false))).isEqualTo(VALID);
+    assertThat(judge(observer(seen))).isEqualTo(VALID);
     assertThat(seen.get(0).input()).isSameAs(input);
     assertThat(seen.get(0).output()).isEqualTo(false);
     Operation last = seen.get(seen.size() - 1);
@@ -483,20 +407,13 @@ class ReviewTest {
     List<Operation> before = List.copyOf(history.operations());
     assertThat(Review.of(Models.named("cas-register"), history).notes())
         .extracting(Note::kind)
-        .containsExactly(
-            Note.Kind.UNREAD_OUTPUTS, Note.Kind.FALSE_OUTCOMES, Note.Kind.IGNORED_FAILURES);
+        .containsExactly(Note.Kind.IGNORED_FAILURES, Note.Kind.CHECKED_RESULTS);
     assertThat(history.operations()).isEqualTo(before);
-    assertThat(Review.of(observer(new ArrayList<>(), false), history).notes())
-        .extracting(Note::kind)
-        .containsExactly(Note.Kind.IGNORED_FAILURES);
+    assertThat(Review.of(observer(new ArrayList<>()), history).notes()).isEmpty();
   }
 
-  private static Model<Integer> observer(List<Operation> seen, boolean recorded) {
+  private static Model<Integer> observer(List<Operation> seen) {
     return new Model<>() {
-      @Override
-      public boolean usesRecordedValues() {
-        return recorded;
-      }
 
       @Override
       public String name() {

@@ -55,7 +55,7 @@ enum Written {
   static History recorded(
       History history, UnaryOperator<Operation> recording, Runnable afterEvent) {
     HistoryBuilder builder = new HistoryBuilder();
-    builder.checkNilInTransactions();
+
     Map<Long, Runnable> events = new TreeMap<>();
     for (Operation original : history.operations()) {
       long call = nanos(original.invokedAt());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
+import io.holdfast.checker.Searched;
 import io.holdfast.checker.definition.EveryOrder;
 import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.fuzz.WriteHistories;
@@ -131,6 +132,6 @@ class ZonesTest {
   }
 
   private static PartitionVerdict check(Model<?> model, History history, CheckOptions options) {
-    return new LinearizabilityChecker(options).check(model, history).partitions().get(0);
+    return Searched.by(new LinearizabilityChecker(options), model, history).partitions().get(0);
   }
 }

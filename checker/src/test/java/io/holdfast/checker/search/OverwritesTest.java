@@ -195,7 +195,7 @@ class OverwritesTest {
   @Test
   void anUnansweredWriteOfNullIsObservedByACheckedReadOfNil() {
     HistoryBuilder builder = new HistoryBuilder();
-    builder.checkNilInTransactions();
+
     complete(builder, transaction(List.of(List.of("w", 0L, 1L))));
     builder.invoke(1, "txn", "", List.of(Arrays.asList("w", 0L, null)), 0);
     complete(builder, transaction(List.of(Arrays.asList("r", 0L, null))));

@@ -1,6 +1,7 @@
 package io.holdfast.checker.truth;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,5 +76,46 @@ public final class Faults {
             ? random.nextInt(8) > 0
             : !(value instanceof String) && random.nextBoolean();
     return isNumber ? (Object) 4040L : "zz";
+  }
+
+  /** Results of the same type as the right one: its opposite, nil, or that of another call. */
+  static List<Result> otherResults(Run run, Call call, Result right) {
+    List<Result> others = new ArrayList<>();
+    if (call.function().equals("acquire")
+        && !right.equals(Result.REFUSED)
+        && !Lock.hasTokens(run.model)) {
+      return others; // Its failure observes nothing.
+    }
+    if (right.value() instanceof Boolean answer
+        && right.kind() != Result.Kind.READ
+        && right.kind() != Result.Kind.DONE) {
+      boolean grantsToken = Lock.hasTokens(run.model) && call.function().equals("tryAcquire");
+      others.add(
+          grantsToken
+              ? new Result(Result.Kind.GRANTED, 9L)
+              : new Result(
+                  right.kind(), !answer, call.function().equals("cas") ? right.seen() : null));
+    } else if (call.function().equals("txn") && right.value() instanceof List<?> steps) {
+      for (Object found : Arrays.asList(null, "zz")) {
+        others.add(
+            Result.read(
+                steps.stream()
+                    .map(it -> (List<?>) it)
+                    .map(it -> it.get(0).equals("r") ? Arrays.asList("r", it.get(1), found) : it)
+                    .toList()));
+      }
+      return others;
+    } else if (right.kind() == Result.Kind.READ && !run.model.matches("counter|set")) {
+      others.add(
+          call.function().equals("dequeue")
+              ? new Result(Result.Kind.EMPTY, null)
+              : Result.read(null));
+    }
+    for (Run.Exchange other : run.exchanges) {
+      if (other.result != null && other.call.function().equals(call.function())) {
+        others.add(other.result);
+      }
+    }
+    return others;
   }
 }

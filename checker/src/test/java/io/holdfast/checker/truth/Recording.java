@@ -6,6 +6,8 @@ import io.holdfast.checker.truth.Shape.Keys;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -92,6 +94,11 @@ public final class Recording {
     return !run.isFaulty;
   }
 
+  /** Whether the results are of a kind for which the models declare the right meaning. */
+  public boolean needsNoOption() {
+    return List.of(Style.STATUS, Style.BOOLEANS, Style.WORDS, Style.PREVIOUS).contains(style);
+  }
+
   /** The truth. */
   public boolean isLinearizable() {
     List<Run.Exchange> writes =
@@ -106,13 +113,30 @@ public final class Recording {
                 || writes.stream()
                     .allMatch(
                         it -> new Result(Result.Kind.DONE, it.call.input()).equals(it.result)));
-    return run.isLinearizable(style, isSilent, false);
+    return run.isLinearizable(style, isSilent);
   }
 
-  /** The truth if what updates returned is ignored. */
-  public boolean isLinearizableWithoutResultsOfUpdates() {
-    return run.isLinearizable(Style.STATUS, false, false)
-        || (style == Style.NUMBERS && run.isLinearizable(Style.STATUS, false, true));
+  /**
+   * Replaces one result of a linearizable run by one that makes it not linearizable.
+   *
+   * @return whether there is such a result
+   */
+  public boolean plantViolation() {
+    Random random = new Random(seed);
+    List<Run.Exchange> answered = new ArrayList<>(run.exchanges);
+    Collections.shuffle(answered, random);
+    for (Run.Exchange exchange : isLinearizable() ? answered : List.<Run.Exchange>of()) {
+      Result right = exchange.result;
+      for (Result wrong :
+          right == null ? List.<Result>of() : Faults.otherResults(run, exchange.call, right)) {
+        exchange.result = wrong;
+        if (!isLinearizable() && !resemblesEchoes()) {
+          return true;
+        }
+      }
+      exchange.result = right;
+    }
+    return false;
   }
 
   /** The run in every shape. */
@@ -122,10 +146,7 @@ public final class Recording {
       for (Keys keys : Keys.values()) {
         boolean hasTimes = shape != Shape.JEPSEN_TXT && shape != Shape.JEPSEN_LOG;
         if (shape.allows(keys, run) && (hasTimes || !run.model.equals("leased-lock"))) {
-          List<String> options = new ArrayList<>(List.of("--model", run.model));
-          if (shape.isLenient() || run.model.equals("multi-register")) {
-            options.add("--strict");
-          }
+          List<String> options = List.of("--model", run.model);
           files.add(new File(shape + " " + keys, shape.text(run, style, keys), options));
         }
       }
@@ -142,7 +163,7 @@ public final class Recording {
     boolean wraps =
         asBytes && run.exchanges.stream().noneMatch(it -> it.call.function().equals("append"));
     HistoryBuilder builder = new HistoryBuilder();
-    builder.checkNilInTransactions();
+
     for (Map<String, @Nullable Object> event : Shape.events(run, style, Keys.COLUMN)) {
       long process = (Long) Objects.requireNonNull(event.get("process"));
       long time = (Long) Objects.requireNonNull(event.get("time"));
@@ -175,5 +196,21 @@ public final class Recording {
   @Override
   public String toString() {
     return run.model + " " + style + " seed " + seed;
+  }
+
+  /** Whether all results of an update repeat its inputs by chance, as in a valid run of Jepsen. */
+  public boolean resemblesEchoes() {
+    Map<String, Boolean> echoes = new HashMap<>();
+    for (Run.Exchange it : run.exchanges) {
+      Style.Answer answer = it.result == null ? null : style.recorded(run.model, it, it.result);
+      if (answer != null
+          && !answer.isFailure()
+          && answer.value() != null
+          && it.call.function().matches("add|remove|increment|decrement|write|put")) {
+        echoes.merge(
+            it.call.function(), answer.value().equals(it.call.input()), Boolean::logicalAnd);
+      }
+    }
+    return style != Style.ECHOES && echoes.containsValue(true);
   }
 }

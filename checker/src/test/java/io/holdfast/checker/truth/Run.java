@@ -31,19 +31,6 @@ final class Run {
       this.call = call;
       this.invoked = invoked;
     }
-
-    private Exchange unrefused() {
-      Exchange copy = new Exchange(call, invoked);
-      copy.returned = returned;
-      copy.result =
-          Result.REFUSED.equals(result) && REFUSABLE.contains(call.function())
-              ? Result.DONE
-              : result;
-      if (call.function().equals("release") && result != null) {
-        copy.result = Result.tested(true);
-      }
-      return copy;
-    }
   }
 
   final String model;
@@ -126,14 +113,11 @@ final class Run {
    * Whether a correct object can give results that are recorded like these. Tries every order.
    *
    * @param ignoresReplaced whether the values that writes replaced do not count
-   * @param ignoresRefusals whether an update or release that was refused counts as done
    */
-  boolean isLinearizable(Style style, boolean ignoresReplaced, boolean ignoresRefusals) {
+  boolean isLinearizable(Style style, boolean ignoresReplaced) {
     List<Exchange> all =
-        exchanges.stream()
-            .map(it -> ignoresRefusals ? it.unrefused() : it)
-            .filter(it -> !Result.REFUSED.equals(it.result))
-            .toList();
+        exchanges.stream().filter(it -> !Result.REFUSED.equals(it.result)).toList();
+
     BiFunction<Call, Result, Style.Answer> recorded =
         (call, result) ->
             style.answer(

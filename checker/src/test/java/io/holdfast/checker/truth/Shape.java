@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -23,7 +24,11 @@ enum Shape {
   EDN,
   KV_LOG,
   JEPSEN_TXT,
-  JEPSEN_LOG;
+  JEPSEN_LOG,
+  /** EDN in which refusals and missing keys are errors. */
+  MAELSTROM,
+  /** Records with the token in a column of its own. */
+  CSV_TOKENS;
 
   /** Where the key of an operation is written. */
   enum Keys {
@@ -36,34 +41,62 @@ enum Shape {
     return switch (keys) {
       case NOWHERE -> run.keys.size() == 1 && this != KV_LOG;
       case COLUMN -> this != JEPSEN_TXT && this != JEPSEN_LOG && this != EDN;
-      case PAIRS -> this != KV_LOG;
+      case PAIRS -> this != KV_LOG && this != CSV_TOKENS;
     };
-  }
-
-  /** Whether reads of nil and failures are checked only with {@code --strict}. */
-  boolean isLenient() {
-    return compareTo(JSON) >= 0;
   }
 
   String text(Run run, Style style, Keys keys) {
     List<Map<String, @Nullable Object>> rows =
-        this == JSONL_RECORDS || this == CSV_RECORDS
+        this == JSONL_RECORDS || this == CSV_RECORDS || this == CSV_TOKENS
             ? records(run, style, keys)
             : events(run, style, keys);
+    rows.forEach(
+        this == MAELSTROM
+            ? row -> withError(row, keys)
+            : this == CSV_TOKENS ? Shape::withTokenColumn : row -> {});
     return switch (this) {
       case JSONL_EVENTS, JSONL_RECORDS -> lines(rows, Shape::json);
-      case CSV_EVENTS, CSV_RECORDS ->
+      case CSV_EVENTS, CSV_RECORDS, CSV_TOKENS ->
           String.join(",", rows.get(0).keySet())
               + "\n"
               + lines(rows, row -> joined(row.values(), Shape::cell, ","));
       case JSON -> "[" + joined(rows, Shape::json, ",\n") + "]\n";
-      case EDN, KV_LOG -> lines(rows, Shape::edn);
+      case EDN, KV_LOG, MAELSTROM -> lines(rows, Shape::edn);
       case JEPSEN_TXT -> lines(rows, Shape::columns);
       case JEPSEN_LOG ->
           lines(
               rows,
               row -> "2024-03-01 10:00:00,123{GMT}\tINFO\t[worker] jepsen.print: " + columns(row));
     };
+  }
+
+  private static void withError(Map<String, @Nullable Object> event, Keys keys) {
+    Object value =
+        keys == Keys.PAIRS && event.get("value") instanceof List<?> pair
+            ? pair.get(1)
+            : event.get("value");
+    String error =
+        switch (event.get("type") + " " + event.get("f")) {
+          case "ok read", "ok get" -> value == null ? "key-does-not-exist" : null;
+          case "fail cas" -> "precondition-failed";
+          case "fail dequeue" -> "empty";
+          case "fail tryAcquire" -> "busy";
+          default -> null;
+        };
+    if (error != null) {
+      event.put("type", "fail");
+      event.put("error", List.of(error, "the service's words"));
+    }
+  }
+
+  private static void withTokenColumn(Map<String, @Nullable Object> record) {
+    record.put("token", null);
+    for (String field : List.of("input", "output")) {
+      if (record.get(field) instanceof Map<?, ?> lock && lock.keySet().equals(Set.of("token"))) {
+        record.put("token", lock.get("token"));
+        record.put(field, null);
+      }
+    }
   }
 
   static List<Map<String, @Nullable Object>> events(Run run, Style style, Keys keys) {

@@ -83,7 +83,7 @@ enum Style {
 
   private Object grant(String model, Object token) {
     if (model.equals("leased-lock")) {
-      return Map.of("token", token, "ttl", 60_000L);
+      return Map.of("token", token, "ttl", "60s");
     }
     // The manual allows no bare token for this lock: the checker notes it as unchecked.
     return this == NUMBERS && !model.equals("rw-lock") ? token : Map.of("token", token);

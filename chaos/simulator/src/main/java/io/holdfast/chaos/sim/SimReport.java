@@ -86,7 +86,8 @@ public final class SimReport {
     Verdict verdict =
         new LinearizabilityChecker(
                 CheckOptions.defaults().withTimeLimit(Duration.ofSeconds(10)).withThreads(1))
-            .check(model, history);
+            .judge(model, history)
+            .verdict();
     if (verdict.conclusion() == Conclusion.INVALID) {
       HtmlReport.write(
           folder.resolve(lock + ".html"),

@@ -80,11 +80,6 @@ final class PeriodModel implements Model<PeriodModel.Job> {
   }
 
   @Override
-  public boolean usesRecordedValues() {
-    return true;
-  }
-
-  @Override
   public Job initial() {
     return new Job(Run.NONE, Run.NONE);
   }

@@ -57,7 +57,7 @@ public final class Judge {
             .withMemoryLimitBytes(MEMORY_BYTES)
             .withThreads(1);
     try {
-      Verdict verdict = new LinearizabilityChecker(options).check(model, history);
+      Verdict verdict = new LinearizabilityChecker(options).judge(model, history).verdict();
       for (PartitionVerdict partition : verdict.partitions()) {
         if (partition.conclusion() == Conclusion.INVALID) {
           world.violate(
