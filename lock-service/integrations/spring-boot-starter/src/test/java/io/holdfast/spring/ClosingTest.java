@@ -48,6 +48,7 @@ class ClosingTest extends PeriodFixture {
     }
 
     @HoldfastLock("job")
+    @SuppressWarnings("FutureReturnValueIgnored") // The guard finds it in the result.
     public Object plainFuture(Runnable work) {
       Lease lease = CurrentLease.get();
       FutureTask<Boolean> task = new FutureTask<>(() -> under(lease, work), true);
