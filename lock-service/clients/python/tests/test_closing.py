@@ -16,6 +16,7 @@ from test_protocol import ScriptedTest
 from test_service import ENDPOINTS, TIMEOUT, WithService
 
 from holdfast import Client, ClientClosedError, Lease, LeaseLostError
+from holdfast._threads import wait
 
 Work = Callable[[Any], object]
 
@@ -191,6 +192,38 @@ class ClosingTest(WithService):
             )
             record = self.client.lock(name).once_per(PERIOD, max_attempts=1).acquire()
             self.assertEqual(record.run.outcome, outcome)
+
+    def test_returned_work_that_has_finished_before_the_close_has_succeeded(self) -> None:
+        def in_thread(client: Client, job: Any) -> None:
+            may_end, closed = threading.Event(), client._engine().loop.closing
+            thread = threading.Thread(target=may_end.wait)
+            thread.join = lambda: wait(closed)  # The client's watcher wakes up late.
+            job.run(lambda _: thread.start() or thread)
+            may_end.set()
+            threading.Thread.join(thread)
+            client.close()
+
+        def in_future(client: Client, job: Any) -> None:
+            future: Future[None] = Future()
+            future.add_done_callback(lambda _: client.close())
+            job.run(lambda _: [future])
+            future.set_result(None)
+
+        for way in in_thread, in_future:
+            with self.subTest(way.__name__):
+                client, name = self.connect(), f"{self.name}/{way.__name__}"
+                way(client, client.lock(name).once_per(PERIOD))
+                record = self.client.lock(name).once_per(PERIOD, max_attempts=1).acquire()
+                self.assertEqual(record.run.outcome, "succeeded")
+
+    def test_returned_work_that_is_stopped_keeps_no_lock(self) -> None:
+        client, future = self.connect(), Future[None]()
+        client.lock(self.name, keep_for=600, release_on_return=False)(lambda: [future])()
+        closing = self.threads.submit(client.close)
+        eventually(client._current.loop.closing.done)
+        future.set_result(None)
+        closing.result(TIMEOUT)
+        self.assertFalse(self.is_held())
 
     def test_the_exit_waits_for_the_work_of_a_daemon_thread(self) -> None:
         pipes: Any = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)

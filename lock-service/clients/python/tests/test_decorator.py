@@ -306,13 +306,15 @@ class ReturnedWorkTest(WithService):
         self.assertFalse(self.is_held())
 
     def test_a_lock_is_kept_if_the_client_is_closed_before_it_notices_the_end_of_a_thread(self):
-        may_end = threading.Event()
+        may_end, lease = threading.Event(), Future()
         thread = threading.Thread(target=may_end.wait, args=[TIMEOUT])
         thread.start()
         with self.connect() as client:
             lock = client.lock(self.name, keep_for=600)
-            lease = lock(lambda: [lock.current(), thread])()[0]
-            lease.on_lost(lambda _: may_end.set())
+            thread.join = lambda: lease.result(TIMEOUT).wait_ended()  # The client notices late.
+            lease.set_result(lock(lambda: [lock.current(), thread])()[0])
+            may_end.set()
+            threading.Thread.join(thread)
         self.assertTrue(self.is_held())
 
     def test_a_running_future_cannot_be_cancelled_and_reports_a_lost_lease(self):

@@ -88,7 +88,7 @@ class Part:
 
     def __init__(self, cover: Cover, scope: Scope) -> None:
         self.cover = cover
-        self._scope = scope
+        self.scope = scope
         self.is_function = False
         """Whether it is the application's own function, as opposed to a wrapper."""
         self._has_ended = False
@@ -135,12 +135,12 @@ class Part:
         self._returned.pop(self, None)
         if self.is_function and failed:
             self.cover.function_failed = True
-        if self.is_function and not self.cover.lease._is_stopped():
-            # The client may be closed before the last part has noticed its end.
-            self.cover.lease._set_keep(self.cover.parting(failed)[0])
+        if self.is_function:  # The client may be closed before a wrapper has ended too.
+            lease = self.cover.lease
+            lease._set_keep(self.cover.parting(failed or lease._is_stopped())[0])
         is_last = self.cover.leave()
         if not is_last:
-            self._scope.end()
+            self.scope.end()
         return is_last
 
     @contextmanager

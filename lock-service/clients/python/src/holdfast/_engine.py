@@ -159,6 +159,8 @@ class Engine:
 
     def close(self) -> None:
         """Begins to close, and does not wait. Any thread or signal handler may call it."""
+        for scope in self.scopes():
+            scope.end_if_finished()
         self.loop.closing.set(None)
         self.loop.post(self._close)
 

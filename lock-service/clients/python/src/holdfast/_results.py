@@ -75,6 +75,7 @@ def when_ended(work: Any, part: Part) -> None:
             work.join()
             part.end(False)
 
+        part.scope.end_if_finished = lambda: None if work.is_alive() else part.end(False)
         threading.Thread(target=join, name="holdfast-join", daemon=work.daemon).start()
     elif isinstance(work, Future | asyncio.Future):
         abandoned = _when_abandoned(work, part)
@@ -87,9 +88,15 @@ def when_ended(work: Any, part: Part) -> None:
                 log.warning("the work under %s has failed: %r", part.cover.terms.names, future)
             part.end(failed)
 
+        def end_if_finished() -> None:
+            if (future := known()) is not None and future.done():
+                ended(future)
+
         if work.done():
             ended(work)
         else:
+            known = weakref.ref(work)  # An abandoned future must be collected.
+            part.scope.end_if_finished = end_if_finished
             work.add_done_callback(ended)
     else:
         work.rawlink(lambda greenlet: part.end(not _has_succeeded(greenlet, part)))

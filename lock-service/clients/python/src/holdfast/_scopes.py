@@ -2,6 +2,7 @@
 
 import sys
 import threading
+from collections.abc import Callable
 from contextvars import ContextVar
 from typing import Literal
 
@@ -22,6 +23,8 @@ class Scope:
         self._worker = None if site == "elsewhere" else threading.get_ident()
         """The thread, or under gevent the greenlet."""
         self._is_synchronous = site == "here" and running_task() is None
+        self.end_if_finished: Callable[[], object] = lambda: None
+        """For returned work, whose end the client notices later than its caller may."""
         if site == "here":
             _inherited.set((*(it for it in _inherited.get() if it.is_open()), self))
 
