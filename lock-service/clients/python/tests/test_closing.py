@@ -9,6 +9,7 @@ from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from typing import Any
+from unittest.mock import patch
 
 from scripted_peer import eventually
 from test_periods import GRANT, PERIOD
@@ -17,6 +18,7 @@ from test_service import ENDPOINTS, TIMEOUT, WithService
 
 from holdfast import Client, ClientClosedError, Lease, LeaseLostError
 from holdfast._threads import wait
+from holdfast._waiter import Claim
 
 Work = Callable[[Any], object]
 
@@ -224,6 +226,19 @@ class ClosingTest(WithService):
         future.set_result(None)
         closing.result(TIMEOUT)
         self.assertFalse(self.is_held())
+
+    def test_a_function_that_begins_as_its_wrapper_ends_does_not_run_without_the_lock(self) -> None:
+        client = self.connect()
+        cover = client.lock(self.name)._cover(Claim([]))
+        begin_scope = cover.lease._begin_scope
+
+        def late(site: Any) -> Any:
+            cover.first.end(failed=True)
+            client.close()
+            return begin_scope(site)
+
+        with patch.object(cover.lease, "_begin_scope", late):
+            self.assertIsNone(cover.join())
 
     def test_the_exit_waits_for_the_work_of_a_daemon_thread(self) -> None:
         pipes: Any = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)

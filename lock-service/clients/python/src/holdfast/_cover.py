@@ -31,11 +31,13 @@ class Cover:
 
     def join(self, site: Site = "here") -> "Part | None":
         """None if the last part has ended."""
+        scope = self.lease._begin_scope(site)  # A closing client must see each part that counts.
         with Process.guard:
-            if not self._parts:
-                return None
-            self._parts += 1
-        return Part(self, self.lease._begin_scope(site))
+            if self._parts:
+                self._parts += 1
+                return Part(self, scope)
+        scope.end()
+        return None
 
     def leave(self) -> bool:
         """Whether this was the last part."""

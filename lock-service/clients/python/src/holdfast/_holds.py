@@ -147,6 +147,10 @@ class Hold:
         self.received.set(unless_decided)
         return self.received.value()
 
+    def has_work(self) -> bool:
+        scopes = self.scopes  # Another thread may add one, and end these meanwhile.
+        return any(it.is_open() for it in scopes) or scopes is not self.scopes
+
     def is_confirmed(self) -> bool:
         """Whether the service has accepted the release."""
         task = self.release
@@ -208,7 +212,7 @@ class Holds:
                 self.give_back(grant, hold.loss())
             elif hold.released:
                 self.give_back(grant, hold.loss())
-            elif any(it.is_open() for it in hold.scopes):
+            elif hold.has_work():
                 hold.is_stopped, hold.lost = True, hold.loss()
                 hold.ended.set(hold.lost or "closed")
             else:
