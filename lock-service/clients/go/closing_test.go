@@ -140,3 +140,17 @@ func TestAStoppedJobFailsUnlessItSaysThatItHasSucceeded(t *testing.T) {
 		}
 	}
 }
+
+// One signal ends the job's context and makes main call Close, which may come between Run's two checks.
+func TestACloseDoesNotHideThatTheContextOfAJobHasEnded(t *testing.T) {
+	client, name := realClient(t)
+	ctx, cancel := context.WithCancel(background)
+	defer cancel()
+	_, err := client.OncePer(name, BeginningAt(noon)).Run(ctx, func(_ context.Context, lease *Lease) error {
+		cancel()
+		must(t, client.Close())
+		is(t, lease.stoppedJob(ctx), context.Canceled)
+		return nil
+	})
+	is(t, err, ErrLeaseLost)
+}

@@ -213,7 +213,13 @@ func (l *Lease) report(ctx context.Context, outcome RunOutcome) error {
 
 // stoppedJob is the error for a job that has returned after its context ended, and reported no outcome.
 func (l *Lease) stoppedJob(ctx context.Context) error {
-	if l.Period().IsZero() || ctx.Err() == nil || l.Remaining() == 0 {
+	if l.Period().IsZero() || ctx.Err() == nil {
+		return nil
+	}
+	h := l.hold
+	h.session.mu.Lock()
+	defer h.session.mu.Unlock()
+	if h.remainingLocked() == 0 { // Unlike Remaining, this is not affected by a concurrent Close.
 		return nil
 	}
 	return fmt.Errorf("holdfast: the work of %q has returned after its context ended, which records a failure; "+
