@@ -4,7 +4,6 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.Mark;
 import io.holdfast.checker.history.Operation;
-import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.ValueSlot;
 import io.holdfast.checker.input.HistoryReader;
 import io.holdfast.checker.input.ReadOptions;
@@ -92,12 +91,7 @@ final class HistoryPart {
       return;
     }
     slot.set(it.output());
-    boolean dismissed = whole.isDismissedFailure(it.id());
-    Outcome outcome = dismissed ? Outcome.FAIL : it.outcome();
-    int id = builder.complete(it.process(), outcome, -1, slot, it.returnedNanos());
-    if (dismissed) {
-      builder.draft().dismiss(id);
-    }
+    int id = builder.complete(it.process(), it.outcome(), -1, slot, it.returnedNanos());
     Optional.ofNullable(whole.error(it.id())).ifPresent(text -> builder.error(id, text));
     Optional.ofNullable(whole.details(it.id())).ifPresent(text -> builder.detail(id, text));
   }
