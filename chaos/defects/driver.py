@@ -115,7 +115,8 @@ async def acquire(client: Client, request: Message) -> Message:
     token = hold["token"] = grant["token"]
     lease = leases[request["id"]] = Lease(client, hold, sent + grant["waited"])
     lease.renewals = asyncio.create_task(lease.renew(request["id"]))
-    return {"result": "granted", "token": token, "remainingMillis": lease.remaining_millis()}
+    millis = lease.remaining_millis()
+    return {"result": "granted", "token": token, "remainingMillis": millis, "renews": True}
 
 
 async def handle(request: Message) -> Message:

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -21,8 +22,9 @@ import java.util.stream.Stream;
  * renewals all fail breaks no rule of a model, because its leases simply expire.
  *
  * <p>A release works if it is confirmed, and a rival then gets the lock before the lease would have
- * ended. Renewals work if a holder keeps its lock against a rival for one and a half leases. One
- * success is enough. A fault may spoil a trial, so they are repeated until after the faults.
+ * ended. Renewals work if a holder keeps its lock against a rival for half a lease longer than the
+ * service takes to free it. One success is enough. A fault may spoil a trial, so they are repeated
+ * until after the faults.
  *
  * <p>Its state belongs to the workloads' loop.
  */
@@ -114,6 +116,9 @@ public final class HoldTrials {
     private final Caller holder;
     private final Caller rival;
 
+    /** A fault may free a lock by itself, as by ending its holder's connection. */
+    private final BooleanSupplier hadFault = context.recorder().watchForFaults();
+
     Trial(String lock) {
       this.lock = lock;
       this.holder = new Caller(context, context.newDriver("holder", ttl));
@@ -151,9 +156,8 @@ public final class HoldTrials {
                 return acquire(rival, lock, Collections.max(List.of(WAIT, ttl)))
                     .thenCompose(
                         won -> {
-                          if (won.isPresent()
-                              && nowNanos() - sentNanos < leaseNanos
-                              && goal == Goal.RELEASE) {
+                          boolean isInTime = won.isPresent() && nowNanos() - sentNanos < leaseNanos;
+                          if (isInTime && !hadFault.getAsBoolean() && goal == Goal.RELEASE) {
                             boolean renews = held.hold().renews() && context.has(Capability.LEASES);
                             goal = renews ? Goal.RENEWAL : Goal.NONE;
                             flaw = NO_LOCK;
@@ -164,13 +168,14 @@ public final class HoldTrials {
     }
 
     private CompletableFuture<Void> keep(Held held) {
-
-      long leaseNanos = Math.max(ttl.toNanos(), held.hold().remainingNanos());
-      return keep(held, nowNanos() + leaseNanos + leaseNanos / 2);
+      Duration time =
+          context.leases().freedAfter(ttl).plus(context.leases().granted(ttl).dividedBy(2));
+      return keep(held, nowNanos() + time.toNanos());
     }
 
     private CompletableFuture<Void> keep(Held held, long untilNanos) {
       boolean isLast = nowNanos() >= untilNanos;
+      long unknown = rival.unknown();
       if (!holder.certify(held)) {
         flaw = "the holder lost its lease";
         return holder.giveBack(held);
@@ -182,7 +187,8 @@ public final class HoldTrials {
                   flaw = "a rival got the lock";
                   return rival.giveBack(won.get()).thenCompose(done -> holder.giveBack(held));
                 } else if (isLast) {
-                  goal = Goal.NONE;
+                  flaw = "the rival got no answer";
+                  goal = rival.unknown() == unknown ? Goal.NONE : goal;
                   return holder.giveBack(held);
                 }
                 return loops.pause(STEP_NANOS).thenCompose(over -> keep(held, untilNanos));

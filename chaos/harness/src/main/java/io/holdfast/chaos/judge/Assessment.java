@@ -12,11 +12,13 @@ import io.holdfast.checker.input.HistoryReader;
 import io.holdfast.checker.report.ReportContext;
 import io.holdfast.checker.verdict.Conclusion;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Applies every check to a run, and writes its record and its report. */
 public final class Assessment {
@@ -57,9 +59,18 @@ public final class Assessment {
 
   /** Judges a run that has just ended. */
   public static RunRecord of(Course course) throws IOException {
+    return of(course, () -> Judge.TIME_LIMIT);
+  }
+
+  /**
+   * The same within a budget.
+   *
+   * @param time asked before each search, which is unknown if it needs longer
+   */
+  public static RunRecord of(Course course, Supplier<Duration> time) throws IOException {
     RunFolder folder = new RunFolder(course.settings().folder());
     Assessment run = new Assessment(folder, Subject.save(course.settings()));
-    return run.conclude(course.record(run.history, run.suspensions));
+    return run.conclude(course.record(run.history, run.suspensions), time);
   }
 
   /**
@@ -72,10 +83,11 @@ public final class Assessment {
     RunRecord stored = folder.read();
     RunRecord.Outcome was = stored.outcome();
     long gap = new Figures(run.history).gapMillis(was.warmUpMillis(), was.healMillis());
-    return run.conclude(stored.with(was.withGap(gap), stored.faults(), stored.notTested()));
+    return run.conclude(
+        stored.with(was.withGap(gap), stored.faults(), stored.notTested()), () -> Judge.TIME_LIMIT);
   }
 
-  private RunRecord conclude(RunRecord stored) throws IOException {
+  private RunRecord conclude(RunRecord stored, Supplier<Duration> time) throws IOException {
     Map<String, String> descriptions = new HashMap<>();
     subject
         .workloadsOf(stored)
@@ -84,6 +96,7 @@ public final class Assessment {
     List<RunRecord.Fault> faults = counting.faults();
     RunRecord record = stored.with(stored.outcome(), faults, counting.untestedFaults(faults));
     Judge judge = new Judge(folder, history, facts(record), subject.capabilities(), faults);
+    judge.keepTo(time);
     var run = new Check.StoredRun(folder, record, history, subject, suspensions, counting, judge);
     List<Judged> judged = new ArrayList<>();
     List<String> lacks = new ArrayList<>();

@@ -42,6 +42,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -49,12 +50,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Judges the history of a run by the rules of its workloads. */
 final class Judge {
-  /** The time for one judgement. A search takes longer on a busy machine. */
-  private static final Duration TIME_LIMIT = Duration.ofMinutes(4);
+  /** The most time for one judgement. A search takes longer on a busy machine. */
+  static final Duration TIME_LIMIT = Duration.ofMinutes(4);
 
   private static final int SENTENCES_MAX = 12;
   private static final String STORE = "store";
@@ -73,6 +75,7 @@ final class Judge {
   private final Map<String, Judged> passed = new HashMap<>();
   private final Set<String> doubted = new HashSet<>();
   private final UncheckedCalls unchecked = new UncheckedCalls();
+  private Supplier<Duration> timeLimit = () -> TIME_LIMIT;
 
   /** By the names of workload and model. */
   private final Map<List<String>, Model<?>> ownModels = new HashMap<>();
@@ -97,13 +100,22 @@ final class Judge {
     this.facts = List.copyOf(facts);
   }
 
+  /** Asks for the time of each judgement when it begins. */
+  void keepTo(Supplier<Duration> time) {
+    timeLimit = () -> Collections.min(List.of(TIME_LIMIT, time.get()));
+  }
+
   static Check.Result checkWorkloads(Check.StoredRun run) throws IOException {
     List<Judged> judged = new ArrayList<>();
     List<String> lacks = new ArrayList<>();
     List<Fact> untested = new ArrayList<>(run.record().notTested());
     Optional<String> stop = RunFact.STOPPED.in(run.record()).map(it -> "the run stopped early");
     for (Workload workload : run.subject().workloadsOf(run.record())) {
-      judged.addAll(run.judge().judge(workload));
+      try {
+        judged.addAll(run.judge().judge(workload));
+      } catch (IOException | RuntimeException | AssertionError | StackOverflowError thrown) {
+        judged.add(Check.failed(workload.name(), "not checked", thrown));
+      }
       Optional<String> lack =
           stop.or(() -> run.counting().idleWhy(workload))
               .or(() -> run.judge().missingEvidence(workload));
@@ -255,7 +267,7 @@ final class Judge {
       boolean ofHolds =
           workload.equals(Scenes.NAME)
               || Arrays.stream(HoldKind.values()).anyMatch(it -> it.title().equals(workload));
-      CheckOptions options = CheckOptions.defaults().withTimeLimit(TIME_LIMIT);
+      CheckOptions options = CheckOptions.defaults().withTimeLimit(timeLimit.get());
       // 'holdfast check --all-keys' does not know a workload's own model.
       boolean allKeys = ofHolds || own != null || wasSuspended;
       Verdict verdict =
@@ -276,14 +288,20 @@ final class Judge {
           launcher + (isPlain ? " check --model " + reading + " " + file : " chaos check .");
       LockStory story = new LockStory(history);
       Narrator narrator = new Narrator(model, history);
-      HtmlReport.write(
-          folder.path().resolve(page),
-          history,
-          story.told(verdict, narrator),
-          model,
-          new ReportContext(name, command, facts));
+      Optional<String> noPageWhy = Optional.empty();
+      try {
+        HtmlReport.write(
+            folder.path().resolve(page),
+            history,
+            story.told(verdict, narrator),
+            model,
+            new ReportContext(name, command, facts));
+      } catch (IOException | RuntimeException unwritten) {
+        noPageWhy = Optional.of("Its page could not be written: " + unwritten);
+      }
       Counterexamples found = new Counterexamples(history, verdict, folder.path().resolve(file));
       List<String> sentences = new ArrayList<>(sentences(found, story, narrator));
+      noPageWhy.ifPresent(sentences::add);
       long skipped =
           verdict.partitions().stream()
               .filter(
@@ -306,7 +324,7 @@ final class Judge {
               verdict.conclusion().word(),
               history.size(),
               file,
-              page,
+              noPageWhy.isEmpty() ? page : null,
               mustHold ? sentences : confessed(history, sentences),
               wasSuspended ? found.violations(model, Integer.MAX_VALUE) : found.violations(model));
       return note(

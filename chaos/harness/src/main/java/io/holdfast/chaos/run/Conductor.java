@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Starts a cluster, takes it through the {@link Phases} of a run, and has the run judged. It always
@@ -57,17 +58,19 @@ public record Conductor(
     progress.say("run directory " + settings.folder());
     String verb = settings.ownsCluster() ? "; starting " : "; using ";
     progress.say("seed " + settings.seed() + verb + Captions.count(settings.peers(), "peer"));
-    Course course;
+    Ended ended;
     try (ClusterUnderTest cluster =
         testbed.create(settings.peers(), work, settings.peerSettings())) {
       List<Fact> facts = start(cluster);
-      course = attack(cluster, startedAt, facts);
+      ended = attack(cluster, startedAt, facts);
     } finally {
       Files.deleteIfExists(work);
     }
     progress.say("checking the history");
-    return Assessment.of(course);
+    return Assessment.of(ended.course(), ended.checkingTime());
   }
+
+  private record Ended(Course course, Supplier<Duration> checkingTime) {}
 
   private List<Fact> start(ClusterUnderTest cluster) throws IOException, InterruptedException {
     List<Fact> facts = Provenance.facts(settings.name(), settings.system().getClass());
@@ -85,7 +88,7 @@ public record Conductor(
     return testbed.nemeses().stream().filter(it -> settings.faults().contains(it.name())).toList();
   }
 
-  private Course attack(ClusterUnderTest cluster, Instant startedAt, List<Fact> facts)
+  private Ended attack(ClusterUnderTest cluster, Instant startedAt, List<Fact> facts)
       throws IOException, InterruptedException {
     RunFolder folder = new RunFolder(settings.folder());
     Problems problems = new Problems();
@@ -104,7 +107,7 @@ public record Conductor(
           var suspends = new SuspendWatch(recorder, clock::nowMillis, System::currentTimeMillis)) {
         suspends.start();
         phases.run(nemeses(), sampler);
-        return phases.course(startedAt, facts, sampler);
+        return new Ended(phases.course(startedAt, facts, sampler), phases::checkingTime);
       } finally {
         cluster.collect(folder.peers());
         if (settings.driver() instanceof ClientProcesses clients) {

@@ -86,6 +86,7 @@ final class Phases {
   private long healMillis = Long.MAX_VALUE;
   private String digest = "not compared";
   private boolean isIndependent;
+  private boolean hasTrials;
   private volatile boolean hasEnded;
 
   /** When the run gives up, and what it is waiting for now. */
@@ -247,7 +248,7 @@ final class Phases {
         () -> {
           if (endMillis == millis) {
             stop(
-                "the run gave up waiting for %s, 5 min after its time limit; if the service is only slow, lower --ttl, or state how late it frees a lock as 'freesAfter'"
+                "the run gave up waiting for %s, 5 min after its time limit; if the service is only slow, state how late it frees a lock as 'freesAfter' and raise --time-limit"
                     .formatted(awaited.get()),
                 Optional.empty());
           }
@@ -283,7 +284,8 @@ final class Phases {
     } else {
       holds.start(Duration.ofMillis(plan.withTraffic().longestMillis()));
     }
-    if (hasLocks()) {
+    hasTrials = hasLocks();
+    if (hasTrials) {
       environment.after(0, trials::start);
     }
     driver.accompany(() -> scenes.open(sampler.changes()));
@@ -395,21 +397,21 @@ final class Phases {
     CompletableFuture<Void> ownHolds =
         environment.inside(
             () ->
-                hasLocks()
+                hasTrials
                     ? CompletableFuture.allOf(holds.finish(), trials.finish())
                     : holds.finish());
     awaited = () -> "the final reads of " + String.join(", ", workloads.unfinished());
     workloads.finish(endMillis);
     awaited = () -> "its contended holds to end";
     clock.await(() -> ownHolds);
-    trials.unprovenWhy().filter(why -> hasLocks()).map(RunFact.UNPROVEN::of).ifPresent(facts::add);
+    trials.unprovenWhy().filter(why -> hasTrials).map(RunFact.UNPROVEN::of).ifPresent(facts::add);
   }
 
   private void playScenes(FaultPlan plan) throws InterruptedException {
     awaited = () -> "its scenes and the recovery from them";
-    if (RunBudget.scenesMillis(plan, outlastingMillis()) > 0) {
-      giveUpAt(
-          endMillis + RunBudget.scenesMillis(plan, outlastingMillis()) + recovery.limitMillis());
+    long addedMillis = RunBudget.scenesMillis(plan, outlastingMillis());
+    if (addedMillis > 0) {
+      giveUpAt(endMillis + addedMillis);
     }
     int before = driver.made().size();
     scenes.finish(plan.scenes(), usable);
@@ -475,6 +477,11 @@ final class Phases {
             .toList(),
         findings,
         stop == null ? problems.all() : stop.earlier());
+  }
+
+  /** How long the checker may search from now on. */
+  Duration checkingTime() {
+    return RunBudget.checkingTime(endMillis - clock.nowMillis(), settings.timeLimit());
   }
 
   private RunRecord.Detection detection() {

@@ -36,6 +36,11 @@ record RunBudget(
   /** For collecting the peers' files, and checking the history. */
   private static final long REPORT_MILLIS = 30_000;
 
+  private static final long SEARCH_MILLIS_MIN = 10_000;
+
+  /** A longer run has a longer history. */
+  private static final int LIMITS_PER_SEARCH = 20;
+
   /** For the last recovery and for closing the clients. */
   private static final long ENDING_MILLIS = 90_000;
 
@@ -82,9 +87,20 @@ record RunBudget(
             .sum();
   }
 
-  /** What the scenes add if each must outlast the failure detection. */
+  /** What the scenes add if each must outlast the failure detection, with the recovery. */
   static long scenesMillis(FaultPlan plan, long outlastingMillis) {
-    return outlastingMillis * SceneDirector.TRIES_MAX * plan.scenes().size();
+    long millis = outlastingMillis * SceneDirector.TRIES_MAX * plan.scenes().size();
+    return millis == 0 ? 0 : millis + Rejoining.WAIT_MILLIS_MAX;
+  }
+
+  /**
+   * The time for the next search of the checker: what is left, but enough for an ordinary history.
+   *
+   * @param leftMillis until the run gives up
+   */
+  static Duration checkingTime(long leftMillis, Duration limit) {
+    long leastMillis = Math.max(SEARCH_MILLIS_MIN, limit.toMillis() / LIMITS_PER_SEARCH);
+    return Duration.ofMillis(Math.max(leftMillis, leastMillis));
   }
 
   /** Until when a fault may begin that the run needs for a verdict. */

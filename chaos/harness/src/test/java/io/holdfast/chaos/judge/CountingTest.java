@@ -146,6 +146,16 @@ class CountingTest extends WrittenRun {
   }
 
   @Test
+  void violationStandsIfItsPageCannotBeWritten() throws IOException {
+    grants(2_000, 3_000);
+    token--;
+    grants(3_000, 3_100);
+    Files.createDirectories(root.resolve("judged/fenced-lock.html"));
+
+    assertThat(judged().conclusion()).isEqualTo("invalid");
+  }
+
+  @Test
   void simulatedFaultCountsBetweenGrantsAndSoDoesWhatIsSetUpAtTimeZero() throws IOException {
     on = RunRecord.SIMULATION;
     grants(2_000, 20_000);

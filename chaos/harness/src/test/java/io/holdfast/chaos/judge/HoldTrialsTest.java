@@ -16,10 +16,11 @@ import org.junit.jupiter.api.Test;
 
 class HoldTrialsTest {
   private final VirtualService service = new VirtualService(1);
+  private final Recorder recorder = new Recorder(Writer.nullWriter(), service::nowNanos);
 
   /** What was not seen to work in a run of 10 s; empty if everything was. */
   private String unproven() {
-    Recorder recorder = new Recorder(Writer.nullWriter(), service::nowNanos);
+
     HoldTrials trials =
         new HoldTrials(
             new WorkloadContext(
@@ -52,6 +53,19 @@ class HoldTrialsTest {
   void grantAfterTheLeaseDoesNotShowThatAReleaseWorks() {
     service.ignoresReleases = true;
     assertThat(unproven()).contains("a rival did not get the released lock in time");
+  }
+
+  @Test
+  void lockThatAFaultFreesDoesNotShowThatAReleaseWorks() {
+    service.ignoresReleases = true;
+    service.after(
+        SECOND,
+        () -> {
+          recorder.mark("nemesis", "client-kill-start", null);
+          service.forgetHolds();
+          recorder.mark("nemesis", "client-kill-stop", null);
+        });
+    assertThat(unproven()).startsWith("no release was seen to work");
   }
 
   @Test

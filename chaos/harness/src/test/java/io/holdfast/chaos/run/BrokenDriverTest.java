@@ -39,6 +39,7 @@ class BrokenDriverTest {
         id=${line##*:}; id=${id%?}
         case $line in
           *'"op":"acquire"'*) n=$((n + 1)); ACQUIRE ;;
+          *'"op":"release","lease":'$hangs,*) ;;
           *) say '"ok":true,"remainingMillis":9000' ;;
         esac
       done
@@ -112,9 +113,17 @@ class BrokenDriverTest {
   void callThatNeverReturnsLeavesTheRunUnknownFiveMinutesAfterItsTimeLimit() throws Exception {
     timeLimit = Duration.ofSeconds(1);
 
-    RunRecord record = run("[ $n -gt 1 ] || grant '\"remainingMillis\":9000,\"token\":1'");
+    // The service grants other locks, so it has recovered. Only the first release hangs.
+    RunRecord record =
+        run(
+            """
+            case $n$line in
+              1{*|*recovery/*) hangs=${hangs:-$id}; grant '"remainingMillis":9000,"token":'$n ;;
+              *) sleep 0.1; say '"ok":false,"error":"unavailable","definite":true' ;;
+            esac\
+            """);
 
-    assertThat(record.conclusion()).isEqualTo("unknown");
+    assertThat(record.conclusion()).as("%s", record.reasons()).isEqualTo("unknown");
     assertThat(record.reasons())
         .singleElement()
         .asString()

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Peers that exist only as their conditions. */
@@ -78,7 +80,27 @@ class FakeCluster implements ClusterUnderTest {
 
   @Override
   public Links links() {
-    throw new UnsupportedOperationException();
+    return new Links() {
+      @Override
+      public Optional<String> unsupportedWhy() {
+        return Optional.of("it has no network");
+      }
+
+      @Override
+      public void cut(Set<Link> oneWay) {
+        throw new UnsupportedOperationException();
+      }
+
+      @Override
+      public void heal() {
+        throw new UnsupportedOperationException();
+      }
+
+      @Override
+      public long lost(int peer) {
+        return -1;
+      }
+    };
   }
 
   @Override

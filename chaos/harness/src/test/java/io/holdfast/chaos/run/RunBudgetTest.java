@@ -40,6 +40,13 @@ class RunBudgetTest {
   }
 
   @Test
+  void searchGetsWhatIsLeftButEnoughForTheLengthOfTheRun() {
+    assertThat(RunBudget.checkingTime(MINUTE, Duration.ofMinutes(1))).hasMinutes(1);
+    assertThat(RunBudget.checkingTime(-1, Duration.ofMinutes(1))).hasSeconds(10);
+    assertThat(RunBudget.checkingTime(-1, Duration.ofHours(1))).hasMinutes(3);
+  }
+
+  @Test
   void statedDurationIncludesTheExtensions() {
     Planned outlasting = new Planned("pause", 0, MINUTE, 1, 0, Shape.LONG, false, false, true);
 
