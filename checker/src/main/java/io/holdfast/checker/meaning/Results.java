@@ -240,7 +240,7 @@ final class Results {
   private void readEcho(int id, Column column) {
     Object result = draft.output(id);
     if (column.returns() == Returns.MEMBERSHIP) {
-      noteMissing(id, column);
+      noteMissing(id);
       draft.setOutput(id, null);
     } else if (!isEcho(id) || (column.returns().isOfLock() && Values.isWord(result))) {
       if (Values.isWord(result) || isEmpty(result) || isReadElsewhere(result, column.returns())) {
@@ -299,7 +299,7 @@ final class Results {
     if (Boolean.FALSE.equals(truth(result))) {
       conclude(id, Outcome.FAIL);
     } else if (isEmpty(result) || Values.isWord(result)) {
-      noteMissing(id, column);
+      noteMissing(id);
       draft.setOutput(id, null);
     } else {
       leaveUnchecked(id, column);
@@ -430,7 +430,7 @@ final class Results {
     }
   }
 
-  private void noteMissing(int id, Column column) {
+  private void noteMissing(int id) {
     String name = draft.recordedFunction(id);
     findings.unchecked.computeIfAbsent(
         name,
