@@ -57,7 +57,7 @@ final class InitialValues {
       boolean ok = it.outcome() == Outcome.OK;
       for (Seen read : ok ? reads(it) : List.<Seen>of()) {
         if (it.invokedAt() < updated.getOrDefault(cell(read), Integer.MAX_VALUE)) {
-          first.putIfAbsent(cell(read), read);
+          first.merge(cell(read), read, this::earlier);
         }
       }
       for (Seen write : writes(it)) {
@@ -73,7 +73,20 @@ final class InitialValues {
     return Arrays.asList(seen.operation().key(), seen.register());
   }
 
+  /** Of concurrent updates of a counter, the first has found the count that is nearest to 0. */
+  private Seen earlier(Seen one, Seen other) {
+    return model instanceof Counter
+            && one.value() instanceof Long count
+            && other.value() instanceof Long rival
+            && Math.abs(rival) < Math.abs(count)
+        ? other
+        : one;
+  }
+
   private List<Seen> reads(Operation it) {
+    if (model instanceof Counter && Counter.found(it) != null) {
+      return List.of(new Seen(it, null, Counter.found(it)));
+    }
     if (model.vocabulary().returns(it.function()) == Returns.STEPS) {
       return steps(it, it.output(), "r");
     }
@@ -121,8 +134,9 @@ final class InitialValues {
                 it.value() != null
                     && !Set.of("", List.of()).contains(it.value())
                     && !(model instanceof Counter && it.value().equals(0L))
-                    && tried.getOrDefault(it.value(), Integer.MAX_VALUE)
-                        > it.operation().returnedAt())
+                    && ((model instanceof Counter && !model.isReadOnly(it.operation()))
+                        || tried.getOrDefault(it.value(), Integer.MAX_VALUE)
+                            > it.operation().returnedAt()))
         .toList();
   }
 

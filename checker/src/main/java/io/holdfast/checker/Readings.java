@@ -2,8 +2,10 @@ package io.holdfast.checker;
 
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.input.Note;
 import io.holdfast.checker.input.Review;
 import io.holdfast.checker.model.BuiltIn;
+import io.holdfast.checker.model.Counter;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.time.Deadline;
@@ -118,15 +120,22 @@ final class Readings {
         shown = new Judgement(rest, certain, Optional.empty(), List.of());
       }
     }
-    InitialValues initial = new InitialValues(builtIn, certain.history());
-    History started = initial.assumed().orElse(null);
-    Conclusion fromThere =
-        started == null
-            ? Conclusion.INVALID
-            : check.apply(form, started, deadline.sooner(time.toNanos())).conclusion();
-    return fromThere == Conclusion.VALID
-        ? declared.ambiguous(initial.advice())
-        : new Judgement(shown.verdict(), shown.review(), Optional.empty(), initial.notes());
+    List<Note> advice = List.of();
+    // The count that an update returns shows an initial value too.
+    for (Review reading :
+        review.assumedMeanings().isEmpty() || !(model instanceof Counter)
+            ? List.of(certain)
+            : List.of(certain, review)) {
+      InitialValues initial = new InitialValues(builtIn, reading.history());
+      History started = initial.assumed().orElse(null);
+      if (started != null
+          && check.apply(form, started, deadline.sooner(time.toNanos())).conclusion()
+              == Conclusion.VALID) {
+        return declared.ambiguous(initial.advice());
+      }
+      advice = initial.notes();
+    }
+    return new Judgement(shown.verdict(), shown.review(), Optional.empty(), advice);
   }
 
   /** Such a counterexample would be none if the result means something else. */

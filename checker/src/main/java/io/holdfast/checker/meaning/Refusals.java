@@ -21,17 +21,22 @@ import java.util.regex.Pattern;
  * The errors that are an answer of the service, such as Maelstrom's. Other errors observe nothing.
  */
 public final class Refusals {
-  private static final Set<String> MISSING_KEY =
-      Set.of("key-does-not-exist", "key-not-found", "not-found");
+
   private static final Map<String, Set<String>> BY_FUNCTION =
       Map.of(
           "dequeue", Set.of("empty", "exhausted"),
           "tryAcquire", Set.of("busy"),
           "cas", Set.of("mismatch", "precondition-failed"));
 
-  /** An error is its name, or a list that begins with its name, in JSON's or EDN's spelling. */
+  private static final Set<String> NEED_KEY = Set.of("read", "get", "cas", "delete");
+
+  /** An error begins with its name, which a colon or the rest of a list may follow. */
   private static final Pattern NAME =
-      Pattern.compile("(?s)\\[[:\"]?([\\w-]+)[\\s,\"\\]].*|:?([\\w -]+)");
+      Pattern.compile("(?s)\\[[:\"]?([\\w-]+)[\\s,\"\\]].*|:?([\\w -]+)(?::.*)?");
+
+  /** Maelstrom's errors as its protocol has them. */
+  private static final Pattern CODE =
+      Pattern.compile("(?s)\\{(?:.*[\\s,])?[:\"]?code\"?[\\s=:]+(20|22)\\b.*");
 
   private Refusals() {}
 
@@ -39,10 +44,14 @@ public final class Refusals {
   public static boolean isNamed(String function, String error) {
     String name = nameOf(error);
     return BY_FUNCTION.getOrDefault(function, Set.of()).contains(name)
-        || (MISSING_KEY.contains(name) && Set.of("read", "get", "cas").contains(function));
+        || (NEED_KEY.contains(function) && Written.isWordForAbsence(name));
   }
 
   private static String nameOf(String error) {
+    Matcher code = CODE.matcher(error.strip());
+    if (code.matches()) {
+      return code.group(1).equals("20") ? "key-does-not-exist" : "precondition-failed";
+    }
     Matcher name = NAME.matcher(error.strip());
     return name.matches()
         ? Objects.requireNonNullElse(name.group(1), name.group(2))
@@ -59,8 +68,11 @@ public final class Refusals {
         continue;
       }
       Returns returns = model.vocabulary().returns(draft.function(id));
-      if (!MISSING_KEY.contains(nameOf(error))) {
+      if (returns == Returns.ELEMENT || !Written.isWordForAbsence(nameOf(error))) {
         draft.refuse(id);
+      } else if (returns == Returns.REMOVED) {
+        draft.setOutcome(id, Outcome.OK);
+        draft.setOutput(id, new Observed(Meaning.PREVIOUS, null, error));
       } else if (returns == Returns.READ && !model.vocabulary().isOfLock()) {
         draft.setOutcome(id, Outcome.OK);
         draft.setOutput(

@@ -46,10 +46,11 @@ final class Written {
 
   /** Whether the result is a word such as {@code not_found} that nobody wrote. */
   boolean namesAbsence(@Nullable Object result) {
-    return result instanceof String word
-        && word.length() <= ABSENCE_LENGTH_MAX
-        && ABSENCE.matcher(word).matches()
-        && !contains(word);
+    return result instanceof String word && isWordForAbsence(word) && !contains(word);
+  }
+
+  static boolean isWordForAbsence(String word) {
+    return word.length() <= ABSENCE_LENGTH_MAX && ABSENCE.matcher(word).matches();
   }
 
   /** Whether the result is a map around the value of a register that never held a map. */

@@ -54,6 +54,16 @@ public final class Counter extends BuiltIn<Long> {
     return Step.to(after);
   }
 
+  /** The count before the operation, if its result tells; otherwise {@code null}. */
+  public static @Nullable Long found(Operation operation) {
+    if (!(count(operation) instanceof Long said)) {
+      return null;
+    }
+    boolean before =
+        operation.function().equals("read") || Observed.of(operation, Meaning.PREVIOUS) != null;
+    return before ? said : said - delta(operation);
+  }
+
   /** The result, if it is a count. */
   private static @Nullable Object count(Operation operation) {
     if (operation.output() instanceof Observed result) {

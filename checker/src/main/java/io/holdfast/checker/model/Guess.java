@@ -141,14 +141,12 @@ final class Guess {
     return has("cas") ? "cas-register" : has("write", "read") ? "register" : null;
   }
 
-  /** Whether its result is a number that a set cannot return. */
+  /** Whether its result is a number that is no echo, and no yes or no of a set. */
   private boolean returnsCount(Operation add) {
     Object result = add.output() instanceof Observed observed ? observed.recorded() : add.output();
     return add.input() instanceof Long
         && result instanceof Long count
-        && count != 0
-        && count != 1
-        && !count.equals(add.input())
+        && (count.equals(add.input()) ? !history.hasEchoes() : count != 0 && count != 1)
         && !has("contains", "remove")
         && !reads(List.class::isInstance);
   }

@@ -11,14 +11,13 @@ import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.input.ReadOptions;
 import io.holdfast.checker.input.Review;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Step;
-import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
 import io.holdfast.checker.verdict.Evidence.Moment;
-import io.holdfast.checker.verdict.Verdict;
 import io.holdfast.checker.verdict.Violation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,7 +116,7 @@ class TrueExplanationsTest {
     Model<?> model = Models.named(name);
     int judged = 0;
     for (long seed = 0; seed < count; seed++) {
-      History history = explained(model, histories.apply(seed));
+      History history = reviewed(model, histories.apply(seed));
       for (boolean shortcuts : new boolean[] {true, false}) {
         Counterexample why = explained(model, history, shortcuts).orElse(null);
         if (why != null) {
@@ -369,17 +368,15 @@ class TrueExplanationsTest {
     }
   }
 
-  /**
-   * The reading that a counterexample is about: it needs no assumed meaning if it can do without.
-   */
-  private static History explained(Model<?> model, History recorded) {
-    Review declared = Review.of(model, recorded);
-    if (declared.assumedMeanings().isEmpty()) {
-      return declared.history();
-    }
-    History certain = declared.withoutAssumedMeanings().history();
-    Verdict without =
-        Searched.by(new LinearizabilityChecker(CheckOptions.defaults()), model, certain);
-    return without.conclusion() == Conclusion.INVALID ? certain : declared.history();
+  /** States the meaning of a set's answers, so that a counterexample may rest on them. */
+  private static History reviewed(Model<?> model, History recorded) {
+    ReadOptions options = ReadOptions.defaults();
+    return Review.of(
+            model,
+            recorded,
+            model.name().equals("set")
+                ? options.withResult("add", "value").withResult("remove", "value")
+                : options)
+        .history();
   }
 }
