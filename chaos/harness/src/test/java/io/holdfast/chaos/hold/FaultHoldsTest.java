@@ -20,6 +20,7 @@ import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.HistoryReader;
+import io.holdfast.checker.input.ReadOptions;
 import io.holdfast.checker.model.Models;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -35,6 +36,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -197,7 +199,8 @@ class FaultHoldsTest {
 
   private String verdict(String model, HoldKind kind) throws IOException {
     return new LinearizabilityChecker(CheckOptions.defaults())
-        .check(Models.named(model), history(kind))
+        .judge(Models.named(model), history(kind))
+        .verdict()
         .conclusion()
         .word();
   }
@@ -270,7 +273,8 @@ class FaultHoldsTest {
   private History history(HoldKind kind) throws IOException {
     List<String> lines = text.toString().lines().filter(it -> it.contains(kind.prefix())).toList();
     Path file = Files.write(root.resolve("history.jsonl"), lines);
-    return HistoryReader.read(file, Optional.empty()).history();
+    return HistoryReader.readFile(file, ReadOptions.defaults().withTtlUnit(TimeUnit.MILLISECONDS))
+        .history();
   }
 
   private static final class Service implements Environment, HoldClients {

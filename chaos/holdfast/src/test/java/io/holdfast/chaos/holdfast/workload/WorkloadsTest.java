@@ -10,8 +10,8 @@ import io.holdfast.chaos.workload.WorkloadContext;
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.history.History;
-import io.holdfast.checker.input.Format;
 import io.holdfast.checker.input.HistoryReader;
+import io.holdfast.checker.input.ReadOptions;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.verdict.Conclusion;
@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,7 +111,9 @@ class WorkloadsTest {
             .filter(line -> line.contains("\"key\":\"" + keys))
             .collect(Collectors.joining("\n"));
     Files.writeString(file, part + "\n");
-    History history = HistoryReader.read(file, Optional.of(Format.JSON_LINES)).history();
+    History history =
+        HistoryReader.readFile(file, ReadOptions.defaults().withTtlUnit(TimeUnit.MILLISECONDS))
+            .history();
     if (judgement instanceof Judgement.ByCheck own) {
       return own.check().violations(history).isEmpty() ? Conclusion.VALID : Conclusion.INVALID;
     }
