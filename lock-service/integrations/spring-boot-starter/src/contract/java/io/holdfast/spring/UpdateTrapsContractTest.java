@@ -233,6 +233,14 @@ class UpdateTrapsContractTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "annotation"})
+  void aReusedHoldWaitsForATransactionThatWasSuspendedWhenItWasTaken(String kind) {
+    Runnable inNew = () -> with(JpaTransactionManager.class, Propagation.REQUIRES_NEW, use(kind));
+    inTransaction(() -> with(DataSourceTransactionManager.class, Propagation.REQUIRED, inNew, use(kind)), taken("a", true), use(kind));
+    assertThat(isTaken("a")).isFalse();
+  }
+
   @Test
   void aLostLockOfAGuardedMethodRollsBackTheOuterManagerToo() {
     assertThatThrownBy(() -> with(DataSourceTransactionManager.class, Propagation.REQUIRED, this::deposit, () -> {

@@ -62,12 +62,16 @@ final class OpenTransactions implements TransactionExecutionListener {
               TransactionSynchronizationManager.isCurrentTransactionReadOnly(),
               TransactionSynchronizationManager::registerSynchronization));
     }
-    for (Open open : open()) {
-      if (!open.shown && open.isActive()) {
-        active.add(new Active(open.execution.isReadOnly(), open.members::add));
-      }
-    }
+    active.addAll(hidden());
     return active;
+  }
+
+  /** The active transactions that Spring does not show. */
+  static List<Active> hidden() {
+    return open().stream()
+        .filter(open -> !open.shown && open.isActive())
+        .map(open -> new Active(open.execution.isReadOnly(), open.members::add))
+        .toList();
   }
 
   /**

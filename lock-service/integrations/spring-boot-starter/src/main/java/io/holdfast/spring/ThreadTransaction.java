@@ -18,7 +18,7 @@ final class ThreadTransaction implements TransactionSynchronization {
 
   private final Hold hold;
 
-  /** Whether the transaction is rolled back if a lease is lost. */
+  /** Whether a lost lease rolls the transaction back, and a rollback fails the hold's call. */
   private final boolean guardsCommit;
 
   /** A rollback to one of these does not undo the work. */
@@ -42,8 +42,7 @@ final class ThreadTransaction implements TransactionSynchronization {
    * have been told that its work succeeded, and have made a payment.
    */
   static void enlist(Lease lease) {
-    List<OpenTransactions.Active> writing =
-        OpenTransactions.active().stream().filter(it -> !it.readOnly()).toList();
+    List<OpenTransactions.Active> writing = writing(OpenTransactions.active());
     if (!writing.isEmpty()) {
       Hold hold = new Hold(List.of(new Hold.Part(lease.share(), Duration.ZERO)), false, it -> {});
       enlist(hold, writing, false);
@@ -53,6 +52,18 @@ final class ThreadTransaction implements TransactionSynchronization {
       kept.lendTo(lease);
       hold.beginWork(Thread.currentThread());
     }
+  }
+
+  /**
+   * For a hold that is reused. The transaction that keeps it may lie inside one of another manager,
+   * which was suspended when the hold was taken.
+   */
+  static void prolong(Hold hold) {
+    enlist(hold, writing(OpenTransactions.hidden()), false);
+  }
+
+  private static List<OpenTransactions.Active> writing(List<OpenTransactions.Active> all) {
+    return all.stream().filter(it -> !it.readOnly()).toList();
   }
 
   private static boolean enlist(
@@ -87,6 +98,9 @@ final class ThreadTransaction implements TransactionSynchronization {
 
   /** Inside the guard it is the method's own transaction, and the call's outcome counts. */
   private void undone() {
+    if (!guardsCommit) {
+      return;
+    }
     hold.undone();
     hold.progress().makeVoid();
     if (hold.isCalledBy(Thread.currentThread()) && !ThreadHolds.contains(hold)) {

@@ -47,7 +47,7 @@ final class TransactionHolds {
     }
   }
 
-  /** Finds nothing if {@code keepFor} would have outlasted the caller's wait. */
+  /** A hold to reuse; none if {@code keepFor} would have outlasted the caller's wait. */
   Optional<Idle> find(String lock, Duration waitFor) {
     Idle idle = byLock.get(lock);
     if (idle == null) {
@@ -62,7 +62,11 @@ final class TransactionHolds {
         (user == null || user.isReleased())
             && idle.hold.keepFor(idle.part).compareTo(waitFor) <= 0
             && idle.part.lease().keptFor().compareTo(waitFor) <= 0;
-    return free ? Optional.of(idle) : Optional.empty();
+    if (!free) {
+      return Optional.empty();
+    }
+    ThreadTransaction.prolong(idle.hold);
+    return Optional.of(idle);
   }
 
   /** For a guarded call, which must give it back. */
