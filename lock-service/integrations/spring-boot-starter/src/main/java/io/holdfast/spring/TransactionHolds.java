@@ -58,6 +58,10 @@ final class TransactionHolds {
       return Optional.empty();
     }
     Lease user = idle.user.get();
+    if (user != null && !user.isReleased()) {
+      // The client works in order, so a pending releaseAsync has taken effect after this call.
+      idle.part.lease().share().close();
+    }
     boolean free =
         (user == null || user.isReleased())
             && idle.hold.keepFor(idle.part).compareTo(waitFor) <= 0
