@@ -72,8 +72,8 @@ final class LockName {
   }
 
   /**
-   * The parameter that a text names after a prefix, also as {@code p0} or {@code a0} like the SpEL
-   * of other annotations.
+   * The parameter that a text names after a prefix, also as {@code p0}, {@code a0} or {@code
+   * root.args[0]} like the SpEL of other annotations.
    *
    * @param prefix a regular expression
    */
@@ -82,7 +82,7 @@ final class LockName {
     for (int i = 0; i < (names == null ? method.getParameterCount() : names.length); i++) {
       String name = names == null ? method.getParameters()[i].getName() : names[i];
       String use =
-          "(%s)(%s|[ap]%s)(?!\\p{javaJavaIdentifierPart})"
+          "(%s)(%s|[ap]%s|root\\.args\\[%3$s])(?!\\p{javaJavaIdentifierPart})"
               .formatted(prefix, Pattern.quote(name), i);
       if (Pattern.compile(use).matcher(text).find()) {
         return Optional.of(name);

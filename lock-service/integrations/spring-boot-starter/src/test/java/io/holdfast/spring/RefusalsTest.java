@@ -82,6 +82,7 @@ class RefusalsTest {
           name=mails/#id     | "orders/{id}"
           name=#id.class/x   | "orders/{id}"
           name={id}/#p0      | "orders/{id}"
+          name=#root.args[0] | "orders/{id}"
           election=e/#id     | takes no expressions
           election=e/{id}    | takes no expressions
           wait=-1s           | waitFor must be 0s or more
