@@ -369,7 +369,8 @@ public final class LeaseCore implements Holding {
   private void giveUp(Loss why) {
     if (state == State.HELD) {
       session.leases().remove(this);
-      releaseLost();
+      // Users that have left before the maximum hold ended were covered, so their keep counts.
+      releaseLost(why == Loss.HOLD_EXPIRED ? keepMillis : 0);
       lost(why);
     }
   }
@@ -390,13 +391,13 @@ public final class LeaseCore implements Holding {
   public void leaveLost() {
     if (unconfirmed && --users == 0) {
       session.leases().remove(this);
-      releaseLost();
+      releaseLost(0);
     }
   }
 
-  private void releaseLost() {
-    Release.Terms plain = new Release.Terms(0, null, null, attempt != null);
-    session.release(grant, owner, waiter, plain, Ignored.INSTANCE);
+  private void releaseLost(long keepForMillis) {
+    Release.Terms terms = new Release.Terms(keepForMillis, null, null, attempt != null);
+    session.release(grant, owner, waiter, terms, Ignored.INSTANCE);
   }
 
   /** Whether it is neither released nor lost. Any thread. */

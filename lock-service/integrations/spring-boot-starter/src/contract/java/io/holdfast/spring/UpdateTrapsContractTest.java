@@ -301,6 +301,16 @@ class UpdateTrapsContractTest {
   }
 
   @Test
+  void aMaximumHoldThatEndsBeforeTheCommitLeavesTheLockKept() {
+    DistributedLock job = client.lock("a").maxHold(Duration.ofSeconds(1)).keepFor(Duration.ofHours(1));
+    inTransaction(() -> assertThatCode(() -> job.run(lease -> {})).doesNotThrowAnyException(), () -> holdfast.advance(Duration.ofSeconds(2)));
+    holdfast.advance(Duration.ofMinutes(59));
+    assertThat(isTaken("a")).isTrue();
+    holdfast.advance(Duration.ofMinutes(2));
+    assertThat(isTaken("a")).isFalse();
+  }
+
+  @Test
   void aMaximumHoldThatEndsAfterTheWorkDoesNotRollBack() {
     inTransaction(
         under(client.lock("a").maxHold(Duration.ofSeconds(1))::acquire, () -> account().balance++),
