@@ -122,7 +122,12 @@ final class LockedWork {
     for (Lease lease : leases) {
       succeeded &= !lease.isStopping();
     }
-    return new FinalRelease(leases, keep.after(succeeded));
+    try {
+      return new FinalRelease(leases, keep.after(succeeded));
+    } catch (IllegalStateException cannotKeep) { // A reused hold can be a cached one.
+      leases.forEach(Lease::releaseUnheard);
+      throw cannotKeep;
+    }
   }
 
   /** The work gets a share of the thread's lease, which outlasts the unlock and reports a loss. */

@@ -311,6 +311,13 @@ class UpdateTrapsContractTest {
   }
 
   @Test
+  void aReusedHoldThatCannotBeKeptIsStillReleased() {
+    DistributedLock job = client.lock("a").keepFor(Duration.ofHours(1));
+    inTransaction(use("cached"), () -> assertThatThrownBy(() -> job.run(lease -> {})).hasMessageContaining("without cached()"));
+    assertThat(isTaken("a")).isFalse();
+  }
+
+  @Test
   void aMaximumHoldThatEndsAfterTheWorkDoesNotRollBack() {
     inTransaction(
         under(client.lock("a").maxHold(Duration.ofSeconds(1))::acquire, () -> account().balance++),
