@@ -80,12 +80,16 @@ final class Results {
         Arrays.stream(ids).forEach(id -> reads.read(id, declared.returns(), meaning));
         continue;
       }
+      if (function.equals("increment") || function.equals("decrement")) {
+        readAmountsOrCounts(ids, meaning);
+      }
       if (declared.hasArgument()
           && !declared.returns().isOfLock()
           && declared.returns() != Returns.STEPS) {
         // The single value of such a record is its argument.
         Arrays.stream(ids)
             .filter(id -> source.hasValueAsInput(id) && source.hasValueAsOutput(id))
+            .filter(id -> draft.input(id) != null)
             .forEach(id -> draft.setOutput(id, null));
       }
       int[] failures = ids(function, Outcome.FAIL);
@@ -96,6 +100,35 @@ final class Results {
               meaning != null);
       Arrays.stream(ids).forEach(id -> readSuccess(id, column));
       Arrays.stream(failures).forEach(id -> readFailure(id, column));
+    }
+  }
+
+  /**
+   * An increment needs no amount, so a record's single value may also be its result. It is taken
+   * for the amount, which only a later read can confirm.
+   */
+  private void readAmountsOrCounts(int[] ids, @Nullable Meaning stated) {
+    int lastRead = Arrays.stream(ids("read", Outcome.OK)).max().orElse(-1);
+    boolean isConfirmed = false;
+    for (int id : stated == Meaning.ECHO ? new int[0] : ids) {
+      if (!source.hasValueAsInput(id) || !source.hasValueAsOutput(id) || draft.input(id) == null) {
+        continue;
+      }
+      String name = draft.recordedFunction(id);
+      isConfirmed |= id < lastRead;
+      if (stated == null) {
+        findings.assumed.putIfAbsent(name, Meaning.ECHO);
+        draft.setOutput(id, null);
+        if (!isConfirmed) {
+          findings.unchecked.putIfAbsent(
+              name,
+              "the value of %s may be its amount or its result; pass --result %1$s=echo for the amount, or --result %1$s=value for the new count"
+                  .formatted(name));
+        }
+      }
+      if (stated != null || !assumes) {
+        draft.setInput(id, null);
+      }
     }
   }
 
