@@ -34,14 +34,14 @@ final class Reads {
   void read(int id, Returns returns, @Nullable Meaning stated) {
     Object result = draft.output(id);
     if (result != null) {
-      readStatus(id, result, stated);
+      readStatus(id, result, returns, stated);
     }
     if (returns == Returns.ELEMENT && draft.outcome(id) == Outcome.OK && draft.output(id) == null) {
       draft.refuse(id);
     }
   }
 
-  private void readStatus(int id, Object result, @Nullable Meaning stated) {
+  private void readStatus(int id, Object result, Returns returns, @Nullable Meaning stated) {
     boolean isStated = stated == Meaning.STATUS;
     Outcome named = Values.outcomeNamed(result);
     boolean isOnlyOutcome =
@@ -56,7 +56,9 @@ final class Reads {
         && named != Outcome.OK
         && (isStated || (isOnlyOutcome && !written.contains(result)))) {
       draft.setOutput(id, null);
-      draft.setOutcome(id, named == Outcome.FAIL ? Outcome.NOT_DONE : named);
+      // A dequeue that fails has observed an empty queue.
+      boolean saysNothing = named == Outcome.FAIL && returns == Returns.READ;
+      draft.setOutcome(id, saysNothing ? Outcome.NOT_DONE : named);
     } else if (isStated && (hasValueBeside || written.namesAbsence(result))) {
       draft.setOutput(id, beside);
       draft.setInput(id, null);
