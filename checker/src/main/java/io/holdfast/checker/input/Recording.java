@@ -3,21 +3,16 @@ package io.holdfast.checker.input;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.Outcome;
-import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.history.Values;
+import io.holdfast.checker.meaning.LockFields;
 import io.holdfast.checker.meaning.Source;
-import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +35,6 @@ final class Recording implements Function<UnaryOperator<String>, History>, Sourc
 
   /** The record has no outcome, no error and no return time. */
   static final int NO_RETURN = 32;
-
-  /** The fields of a lock's value as names of columns. That of a TTL may end with its unit. */
-  private static final Pattern LOCK_FIELD =
-      Pattern.compile(
-          "(?i)\\s*(?:(fence|(?:fenc(?:e|ing).?)?token)|(mode|permits|limit)|ttl[\\s_(]*(ms|s)?\\)?)\\s*");
 
   final ReadOptions options;
 
@@ -119,7 +109,7 @@ final class Recording implements Function<UnaryOperator<String>, History>, Sourc
 
   boolean namesLockField(String name) {
     return lockFieldNames.computeIfAbsent(
-        name, it -> LOCK_FIELD.matcher(it).matches() && !options.ignores(it));
+        name, it -> LockFields.isName(it) && !options.ignores(it));
   }
 
   /**
@@ -130,27 +120,8 @@ final class Recording implements Function<UnaryOperator<String>, History>, Sourc
     Map<String, Object> found = new HashMap<>(0);
     fields.forEachFurther(
         (name, cell) -> {
-          Matcher field = namesLockField(name) ? LOCK_FIELD.matcher(name) : null;
-          if (field == null || !field.matches()) {
-            return;
-          }
-          Object value =
-              cell instanceof String text && text.matches("-?\\d{1,19}(\\.\\d{1,9})?")
-                  ? new BigDecimal(text)
-                  : cell;
-          Object plain = Objects.requireNonNull(PlainValues.of(value));
-          if (field.group(1) != null) {
-            if (plain instanceof Long) {
-              found.put("token", plain);
-            }
-          } else if (field.group(2) != null) {
-            found.put(field.group(2).toLowerCase(Locale.ROOT), plain);
-          } else {
-            String unit = field.group(3);
-            boolean namesUnit =
-                unit != null && plain instanceof Number length && length.doubleValue() > 0;
-            found.put(
-                "ttl", namesUnit ? plain + String.valueOf(unit).toLowerCase(Locale.ROOT) : plain);
+          if (namesLockField(name)) {
+            LockFields.put(found, name, cell);
           }
         });
     return found.isEmpty() ? Map.of() : found;

@@ -144,7 +144,7 @@ public final class Review {
   /** The operations under these names, with all that the names and the types of values show. */
   static History forGuess(Recording recording, ReadOptions options, UnaryOperator<String> naming) {
     History named = new Arrangement(recording, options).named(naming, 0);
-    return recording.lockFields.isEmpty() ? named : Interpretation.withLockFields(named, recording);
+    return Interpretation.withLockFields(named, recording);
   }
 
   private static Recording recordingOf(History history) {

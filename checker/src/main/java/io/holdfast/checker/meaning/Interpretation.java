@@ -58,6 +58,9 @@ public final class Interpretation {
    */
   public Interpretation(BuiltIn<?> model, History named, Source source, Stated stated) {
     Draft draft = named.normalized();
+    if (model.vocabulary().isOfLock() && !named.hasOnlyLockValues()) {
+      LockFields.respell(draft);
+    }
     form =
         model.vocabulary().needs("ttl")
                 && model instanceof FencedLock lock
@@ -114,9 +117,14 @@ public final class Interpretation {
     }
   }
 
-  /** The history with the fields beside its values that can tell which lock it is about. */
+  /** The history with all the fields that can tell which lock it is about. */
   public static History withLockFields(History named, Source source) {
+    if (named.functions().stream().noneMatch(Functions.OF_LOCKS::contains)
+        || (named.hasOnlyLockValues() && source.lockFields().isEmpty())) {
+      return named;
+    }
     Draft draft = named.normalized();
+    LockFields.respell(draft);
     LockFields.merge(draft, source, field -> source.hasRecords() || field.equals("token"));
     return draft.build();
   }

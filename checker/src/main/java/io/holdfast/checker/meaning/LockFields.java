@@ -3,15 +3,89 @@ package io.holdfast.checker.meaning;
 import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.model.Functions;
+import java.math.BigDecimal;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Moves the fields that were recorded beside a lock's value, such as a column token, into it. */
-final class LockFields {
+/** Gathers the fields of a lock's value that were recorded beside it, or under another name. */
+public final class LockFields {
+  /** The name of a TTL may end with its unit. */
+  private static final Pattern NAME =
+      Pattern.compile(
+          "(?i)\\s*(?:(fence|(?:fenc(?:e|ing).?)?token)|(mode|permits|limit)"
+              + "|ttl[\\s_(-]*(?:(ms|millis|milliseconds)|(s|secs?|seconds))?\\)?)\\s*");
+
+  private static final Pattern NUMBER = Pattern.compile("-?\\d{1,19}(\\.\\d{1,9})?");
+
   private LockFields() {}
+
+  /** Whether a field with this name belongs in a lock's value. */
+  public static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  /** Adds such a field under its usual name. A token that is no number is left out. */
+  public static void put(Map<String, Object> fields, String name, Object recorded) {
+    Matcher field = NAME.matcher(name);
+    if (!field.matches()) {
+      return;
+    }
+    Object value =
+        recorded instanceof String text && NUMBER.matcher(text).matches()
+            ? new BigDecimal(text)
+            : recorded;
+    Object plain = Objects.requireNonNull(PlainValues.of(value));
+    if (field.group(1) != null) {
+      if (plain instanceof Long) {
+        fields.put("token", plain);
+      }
+    } else if (field.group(2) != null) {
+      fields.put(field.group(2).toLowerCase(Locale.ROOT), plain);
+    } else {
+      String unit = field.group(3) != null ? "ms" : field.group(4) != null ? "s" : null;
+      boolean namesUnit = unit != null && plain instanceof Number size && size.doubleValue() > 0;
+      fields.put("ttl", namesUnit ? plain + String.valueOf(unit) : plain);
+    }
+  }
+
+  /** Gives the fields inside values, such as {@code fencingToken}, their usual names. */
+  static void respell(Draft draft) {
+    for (int id = 0; id < draft.size(); id++) {
+      if (Functions.OF_LOCKS.contains(draft.function(id))) {
+        if (draft.input(id) instanceof Map<?, ?> request) {
+          draft.setInput(id, respelled(request));
+        }
+        if (draft.output(id) instanceof Map<?, ?> result) {
+          draft.setOutput(id, respelled(result));
+        }
+      }
+    }
+  }
+
+  private static Map<Object, @Nullable Object> respelled(Map<?, ?> value) {
+    Map<Object, @Nullable Object> all = new LinkedHashMap<>(value);
+    value.forEach(
+        (name, recorded) -> {
+          if (recorded != null && !LockValues.isField(name)) {
+            Map<String, Object> usual = new HashMap<>();
+            put(usual, String.valueOf(name), recorded);
+            if (!usual.isEmpty() && usual.keySet().stream().noneMatch(all::containsKey)) {
+              all.remove(name);
+              all.putAll(usual);
+            }
+          }
+        });
+    return all;
+  }
 
   /** A token is the result of a grant or a read. Everything else belongs to the request. */
   static void merge(Draft draft, Source source, Predicate<String> counts) {

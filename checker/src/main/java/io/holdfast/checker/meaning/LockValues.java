@@ -136,9 +136,12 @@ final class LockValues {
   }
 
   static boolean hasLockField(Map<?, ?> map) {
-    return map.keySet().stream()
-        .map(name -> String.valueOf(name).strip().toLowerCase(Locale.ROOT))
-        .anyMatch(name -> NUMBERS.contains(name) || name.equals("mode"));
+    return map.keySet().stream().anyMatch(LockValues::isField);
+  }
+
+  static boolean isField(@Nullable Object written) {
+    String name = String.valueOf(written).strip().toLowerCase(Locale.ROOT);
+    return NUMBERS.contains(name) || name.equals("mode");
   }
 
   private @Nullable LockValue convertAt(int line, String function, Map<?, ?> map) {
@@ -161,8 +164,7 @@ final class LockValues {
               || (name.equals("fence") && map.get("token") != null)
               // Only a read is judged by its owner. Elsewhere services put a name there.
               || (name.equals("owner") && !(value instanceof Long) && !function.equals("read"));
-      boolean isKnown = NUMBERS.contains(name) || name.equals("mode");
-      if (shadowed || !isKnown || (value != null && !isUsable(function, name, value))) {
+      if (shadowed || !isField(name) || (value != null && !isUsable(function, name, value))) {
         findings.unusedFields.add("value." + Values.brief(written));
         detail(written, value);
       } else if (value != null) {
