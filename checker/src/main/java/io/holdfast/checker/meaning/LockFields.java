@@ -8,6 +8,7 @@ import io.holdfast.checker.model.Functions;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +26,9 @@ public final class LockFields {
               + "|ttl[\\s_(-]*(?:(ms|millis|milliseconds)|(s|secs?|seconds))?\\)?)\\s*");
 
   private static final Pattern NUMBER = Pattern.compile("-?\\d{1,19}(\\.\\d{1,9})?");
+
+  private static final List<String> STATUSES =
+      List.of("ok", "success", "acquired", "granted", "released", "renewed");
 
   private LockFields() {}
 
@@ -65,10 +69,23 @@ public final class LockFields {
           draft.setInput(id, respelled(request));
         }
         if (draft.output(id) instanceof Map<?, ?> result) {
-          draft.setOutput(id, respelled(result));
+          draft.setOutput(id, withStatus(respelled(result)));
         }
       }
     }
+  }
+
+  /** A result that says whether it succeeded is that status, or else the hold that it tells. */
+  private static Object withStatus(Map<Object, @Nullable Object> result) {
+    for (String name : STATUSES) {
+      if (result.get(name) instanceof Boolean success) {
+        result.remove(name);
+        if (!success || result.values().stream().allMatch(Objects::isNull)) {
+          return success;
+        }
+      }
+    }
+    return result;
   }
 
   private static Map<Object, @Nullable Object> respelled(Map<?, ?> value) {
@@ -101,7 +118,15 @@ public final class LockFields {
                       }
                       if (name.equals("token")
                           && (LockValues.isGrant(function) || function.equals("read"))) {
-                        if (draft.outcome(id) == Outcome.OK) {
+                        if (draft.outcome(id) != Outcome.OK) {
+                          return;
+                        }
+                        if (value.equals(0L)
+                            && LockValues.isGrant(function)
+                            && !source.statesOutcome(id)
+                            && draft.output(id) == null) {
+                          draft.refuse(id);
+                        } else {
                           draft.setOutput(id, with(draft.output(id), name, value));
                         }
                       } else if (Functions.OF_LOCKS.contains(function)) {
