@@ -86,8 +86,13 @@ final class Events {
                       + "); expected \"type\" invoke, ok, fail or info, or a whole"
                       + " operation with \"call\" and \"return\" times");
         };
+    recording.hasResults |= fields.has(Field.VALUE);
     String further = fields.further(notes);
     if (further != null) {
+      if (!recording.hasResults) {
+        fields.forEachFurther(
+            (name, value) -> recording.unknownColumns.putIfAbsent(name, row.line));
+      }
       builder.detail(id, further);
       recording.keepLockFields(id, recording.lockFieldsOf(fields));
     }

@@ -4,6 +4,7 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.Values;
+import io.holdfast.checker.input.format.Field;
 import io.holdfast.checker.model.Functions;
 import java.util.Set;
 
@@ -45,6 +46,22 @@ final class Omissions {
                         Values.shown(name),
                         lacking,
                         name.matches("[\\w.-]+") ? name : "'" + name + "'"),
+                line);
+          }
+        });
+  }
+
+  /** Further fields of events are harmless, unless they stand in for the values. */
+  static void demandValues(Recording recording, ReadOptions options) {
+    recording.unknownColumns.forEach(
+        (name, line) -> {
+          Field field = Field.ofRecord(name).map(Field.Match::field).orElse(null);
+          if (!recording.hasResults
+              && (field == Field.INPUT || field == Field.OUTPUT)
+              && !options.ignores(name)) {
+            throw new HistoryException(
+                "the events have %s, but no \"value\"; rename it to value, or pass --ignore-column %s"
+                    .formatted(Values.shown(name), name),
                 line);
           }
         });

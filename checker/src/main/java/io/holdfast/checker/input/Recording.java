@@ -46,7 +46,7 @@ final class Recording implements Function<UnaryOperator<String>, History>, Sourc
   /** The {@code value} of records that have an input and a result as well. */
   final Map<Integer, Object> thirdValues = new HashMap<>();
 
-  /** The columns of records that have a value and no meaning, each with its first line. */
+  /** The columns that have a value and no meaning, each with its first line. */
   final Map<String, Integer> unknownColumns = new LinkedHashMap<>();
 
   /** By operation, the fields of a lock's value that were recorded beside the value. */

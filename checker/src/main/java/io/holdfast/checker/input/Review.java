@@ -65,8 +65,12 @@ public final class Review {
     this.options = options;
     this.assumes = assumes;
     arrangement = new Arrangement(recording, options);
-    Omissions.demandKnownColumns(
-        recording, options, model instanceof BuiltIn<?> builtIn && builtIn.vocabulary().isOfLock());
+    if (recording.records) {
+      boolean isLock = model instanceof BuiltIn<?> builtIn && builtIn.vocabulary().isOfLock();
+      Omissions.demandKnownColumns(recording, options, isLock);
+    } else {
+      Omissions.demandValues(recording, options);
+    }
     History made;
     if (model instanceof BuiltIn<?> builtIn) {
       long permits = model instanceof Semaphore semaphore ? semaphore.initial().limit() : 0;
