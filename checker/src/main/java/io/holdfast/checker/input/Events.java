@@ -87,7 +87,7 @@ final class Events {
                       + " operation with \"call\" and \"return\" times");
         };
     recording.hasResults |= fields.has(Field.VALUE);
-    String further = fields.further(notes);
+    String further = fields.further(notes, name -> false);
     if (further != null) {
       if (!recording.hasResults) {
         fields.forEachFurther(

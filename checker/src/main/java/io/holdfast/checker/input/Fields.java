@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The values of a row by what they mean, and its further fields. One serves a whole file. */
@@ -109,15 +110,17 @@ final class Fields {
     return has(field) ? matches[field.ordinal()].unitNanos() : 0;
   }
 
-  /** The further fields as text, noted as ignored; {@code null} if there are none. */
-  @Nullable String further(Notes notes) {
+  /** The further fields as text, or {@code null}. Those that do not count are noted as ignored. */
+  @Nullable String further(Notes notes, Predicate<String> counts) {
     if (furtherCount == 0) {
       return null;
     }
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < furtherCount; i++) {
       String name = row.names[further[i]];
-      notes.add(Note.Kind.UNKNOWN_FIELDS, row.line, Values.brief(name));
+      if (!counts.test(name)) {
+        notes.add(Note.Kind.UNKNOWN_FIELDS, row.line, Values.brief(name));
+      }
       Object value = row.values[further[i]];
       if (value != null) {
         text.append(text.isEmpty() ? "" : ", ").append(name).append(' ').append(value);

@@ -8,6 +8,7 @@ import io.holdfast.checker.history.ValueSlot;
 import io.holdfast.checker.history.Values;
 import io.holdfast.checker.input.format.Field;
 import io.holdfast.checker.input.format.Row;
+import io.holdfast.checker.model.Functions;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +45,9 @@ final class Records {
   private final List<Entry> entries = new ArrayList<>();
   private final Map<String, String> texts = new HashMap<>();
   private final Map<Object, Long> clientNumbers = new HashMap<>();
+  private final Map<String, String> usualNames = new HashMap<>();
   private boolean hasReturns;
+  private boolean isOfLock;
 
   /** One record, until all are read and can be sorted. */
   private static final class Entry {
@@ -98,7 +101,11 @@ final class Records {
     Entry entry = new Entry();
     entry.line = row.line;
     entry.function = shared(function());
-    entry.details = fields.further(notes);
+    isOfLock =
+        isOfLock
+            || Functions.OF_LOCKS.contains(
+                usualNames.computeIfAbsent(entry.function, Functions::usual));
+    entry.details = fields.further(notes, name -> isOfLock && recording.namesLockField(name));
     if (entry.details != null) {
       entry.lockFields = recording.lockFieldsOf(fields);
       fields.forEachFurther((name, value) -> recording.unknownColumns.putIfAbsent(name, row.line));

@@ -457,7 +457,11 @@ final class Results {
                         ? "is not " + column.returns().phrase(column.meaning())
                         : "has no meaning to the model " + model.name(),
                     options(name, column),
-                    mayBeToken ? "; if it is a token, pass --model fenced-lock" : ""));
+                    mayBeToken
+                        ? "; if it is a token, pass --model fenced-lock"
+                        : draft.output(id) instanceof String
+                            ? "; if it says whether the operation succeeded, record ok or fail instead"
+                            : ""));
     if (assume(id, column.returns(), Meaning.IGNORED)) {
       ignore(id, column);
     }
