@@ -86,7 +86,7 @@ final class Events {
                       + "); expected \"type\" invoke, ok, fail or info, or a whole"
                       + " operation with \"call\" and \"return\" times");
         };
-    recording.hasResults |= fields.has(Field.VALUE);
+    recording.hasResults |= fields.has(Field.VALUE) && !type().equals("invoke");
     String further = fields.further(notes, name -> false);
     if (further != null) {
       if (!recording.hasResults) {

@@ -60,7 +60,7 @@ final class Omissions {
               && (field == Field.INPUT || field == Field.OUTPUT)
               && !options.ignores(name)) {
             throw new HistoryException(
-                "the events have %s, but no \"value\"; rename it to value, or pass --ignore-column %s"
+                "the events have %s, but no completion has a \"value\"; rename it to value, or pass --ignore-column %s"
                     .formatted(Values.shown(name), name),
                 line);
           }
