@@ -72,7 +72,7 @@ final class Assertion {
           .forEach(note -> lines.add("note: " + note));
       throw failed(lines, reports, failure);
     }
-    List<String> gaps = new ArrayList<>(exposure.gaps(needsOverlap));
+    List<String> gaps = exposure.gaps(needsOverlap, id -> model.isRelevant(history.operation(id)));
     if (!gaps.isEmpty()) {
       String headline = "the test has shown too little: " + exposure.summary();
       gaps.add(0, headline);

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -98,10 +99,14 @@ final class Exposure {
                 .collect(Collectors.joining(", ", " (", ")")));
   }
 
-  /** Why a pass would say too little. */
-  List<String> gaps(boolean needsOverlap) {
+  /**
+   * Why a pass would say too little.
+   *
+   * @param observes whether the model takes an observation from the failure with this id
+   */
+  List<String> gaps(boolean needsOverlap, IntPredicate observes) {
     List<String> gaps = new ArrayList<>(unnamedExceptions());
-    gaps.addAll(functionsWithoutAnswer());
+    gaps.addAll(functionsWithoutAnswer(observes));
     boolean isScarce =
         overlapped < OVERLAPPED_MIN && (long) overlapped * CALLS_PER_OVERLAP_MAX < answered;
     if (needsOverlap
@@ -141,9 +146,12 @@ final class Exposure {
   }
 
   /** Unknown outcomes can explain almost any history, so a call that always throws hides bugs. */
-  private List<String> functionsWithoutAnswer() {
+  private List<String> functionsWithoutAnswer(IntPredicate observes) {
     Set<String> settled = new HashSet<>();
-    ids().filter(this::isAnswered).mapToObj(history::recordedFunction).forEach(settled::add);
+    ids()
+        .filter(id -> isAnswered(id) && (history.outcome(id) == Outcome.OK || observes.test(id)))
+        .mapToObj(history::recordedFunction)
+        .forEach(settled::add);
     List<String> gaps = new ArrayList<>();
     for (Operation it : history.operations()) {
       String function = history.recordedFunction(it.id());

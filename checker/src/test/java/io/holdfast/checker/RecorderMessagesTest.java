@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Step;
@@ -39,6 +40,24 @@ class RecorderMessagesTest {
     assertThat(catchThrowable(() -> recorder.assertLinearizable(SUM)).getMessage())
         .containsOnlyOnce("no call of")
         .contains("bump succeeded", "typo");
+  }
+
+  @Test
+  void callThatIsAlwaysRefusedFailsUnlessTheModelChecksItsRefusals() {
+    recorder.onException(IllegalStateException.class, Outcome.FAIL);
+    recorder.run("write", 1, () -> {});
+    recorder.repeat(1, 1, (thread, round) -> recorder.run("cas", List.of(2, 3), this::refuse));
+    recorder.allowLittleOverlap();
+    recorder.assertLinearizable(Models.named("cas-register"));
+
+    recorder.repeat(1, 3, (thread, round) -> recorder.run("read", this::refuse));
+
+    assertThatThrownBy(() -> recorder.assertLinearizable(Models.named("cas-register")))
+        .hasMessageContaining("no call of read succeeded");
+  }
+
+  private void refuse() {
+    throw new IllegalStateException("refused");
   }
 
   @Test
