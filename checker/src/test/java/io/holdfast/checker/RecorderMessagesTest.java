@@ -9,6 +9,7 @@ import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Step;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -130,6 +131,16 @@ class RecorderMessagesTest {
 
     assertThatThrownBy(() -> recorder.assertLinearizable(Models.named("counter")))
         .hasMessageContainingAll("ambiguous", "add=value", "withResult");
+  }
+
+  @Test
+  void aDurationStatesTheUnitOfATtl() {
+    Map<String, Duration> request = Map.of("ttl", Duration.ofHours(1));
+    recorder.repeat(2, 1, (thread, round) -> recorder.call("tryAcquire", request, () -> true));
+
+    assertThatThrownBy(() -> recorder.assertLinearizable(Models.named("leased-lock")))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("not linearizable");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.LockRules;
 import io.holdfast.pages.Lengths;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +91,8 @@ final class Ttls {
     BigDecimal nanos = null;
     if (ttl instanceof String text) {
       nanos = nanosOf(text);
+    } else if (ttl instanceof Duration length) {
+      nanos = BigDecimal.valueOf(length.getSeconds(), -9).add(BigDecimal.valueOf(length.getNano()));
     } else if (ttl instanceof Number number && number.doubleValue() > 0) {
       if (stated == null && needsUnit) {
         throw new HistoryException(

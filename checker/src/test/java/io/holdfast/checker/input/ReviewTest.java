@@ -30,7 +30,7 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -122,11 +122,11 @@ class ReviewTest {
       String name, String ignored, @Nullable String needed) {
     Model<?> model = Models.named(name);
     for (String field : ignored.split(" ", -1)) {
-      ok("acquire", Map.of(field, Duration.ZERO), LockValue.token(1));
+      ok("acquire", Map.of(field, Instant.EPOCH), LockValue.token(1));
       assertThat(Review.of(model, built()).notes()).anyMatch(note -> note.text().contains(field));
     }
     for (String field : needed == null ? new String[0] : needed.split(" ", -1)) {
-      ok("acquire", null, Map.of(field, Duration.ZERO));
+      ok("acquire", null, Map.of(field, Instant.EPOCH));
       assertThatThrownBy(() -> judge(model)).hasMessageContaining(field + "\" in the value");
     }
   }
