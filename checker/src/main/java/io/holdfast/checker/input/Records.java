@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +98,14 @@ final class Records {
     fields.load(row);
     if (!fields.has(Field.FUNCTION) && fields.get(Field.INPUT) instanceof Map) {
       fields.load(flatten(row));
+      if (Boolean.FALSE.equals(fields.get(Field.OUTCOME))
+          && Arrays.stream(row.names, 0, row.size).noneMatch(fields.name(Field.OUTCOME)::equals)
+          && Values.error(fields.get(Field.ERROR)) == null
+          && Set.of("read", "get").contains(Functions.usual(function()))) {
+        throw fields.unexpected(
+            Field.OUTCOME,
+            "true and no value if the key was missing, or an error if the read failed");
+      }
     }
     Entry entry = new Entry();
     entry.line = row.line;
