@@ -49,6 +49,9 @@ public final class Lease implements AutoCloseable {
   /** The work that ends with the release, if the lease is {@link #scoped}. */
   private volatile @Nullable ScopedWork work;
 
+  /** The share that reports the outcome in this lease's place, until it is released. */
+  private volatile @Nullable Lease reporter;
+
   /** Whether it was released after its loss. Inside the core. */
   private boolean leftLost;
 
@@ -179,6 +182,23 @@ public final class Lease implements AutoCloseable {
   public Lease share() {
     requireValid();
     return new Lease(calls, calls.<Holding>awaitUninterruptibly(core::share, this::exception));
+  }
+
+  /**
+   * As {@link #share}, for a framework whose transaction can still undo the work of a {@link
+   * #period}. While the share is held, a release of this lease records nothing, and {@link
+   * #succeed} returns at once. The framework ends the share by {@link #reportedOutcome}.
+   */
+  public Lease shareToReport() {
+    Lease share = share();
+    reporter = share;
+    return share;
+  }
+
+  /** Inside the core. */
+  boolean hasReporter() {
+    Lease share = reporter;
+    return share != null && !share.released;
   }
 
   /**
@@ -517,7 +537,7 @@ public final class Lease implements AutoCloseable {
     }
     endWork();
     lapsed = !core.stands();
-    if (core.attempt() != null) {
+    if (core.attempt() != null && !hasReporter()) {
       hold().report(outcome);
     }
     core.release(

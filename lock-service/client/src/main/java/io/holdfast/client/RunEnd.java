@@ -32,7 +32,8 @@ final class RunEnd {
       lease.endsAs(outcome);
     }
     boolean isSentNow = reported && !hold.isShared();
-    lease.release(0, outcome == RunOutcome.SUCCEEDED ? success(isSentNow, completion) : completion);
+    boolean needsRecord = outcome == RunOutcome.SUCCEEDED && !(reported && lease.hasReporter());
+    lease.release(0, needsRecord ? success(isSentNow, completion) : completion);
   }
 
   private Completion<Reply> success(boolean isSentNow, Completion<Reply> completion) {

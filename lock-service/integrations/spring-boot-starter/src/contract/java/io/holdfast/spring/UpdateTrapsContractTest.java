@@ -10,8 +10,10 @@ import io.holdfast.client.AcquireTimeoutException;
 import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.JobPeriod;
+import io.holdfast.client.JobRun;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
+import io.holdfast.client.PeriodLock;
 import io.holdfast.testing.InMemoryHoldfast;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -266,10 +268,44 @@ class UpdateTrapsContractTest {
         use(client.lock("b").semaphore(1)),
         use(client.lock("b").semaphore(1)),
         under(() -> client.lock("c").acquireAsync().join(), () -> {}),
-        () -> assertThatCode(() -> client.lock("d").oncePer(JobPeriod.beginningAt(Instant.parse("2020-01-01T00:00:00Z"))).acquire(Duration.ZERO).lease().succeed()).doesNotThrowAnyException(),
-        () -> assertThat(List.of("a", "c", "d")).noneMatch(this::isTaken));
+        () -> assertThat(List.of("a", "c")).noneMatch(this::isTaken));
     transaction.setReadOnly(true);
     inTransaction(use("plain"), taken("a", false));
+  }
+
+  @Test
+  void aPeriodIsRecordedWhenItsTransactionsHaveEnded() throws Exception {
+    PeriodLock job = client.lock("a").oncePer(JobPeriod.beginningAt(Instant.parse("2020-01-01T00:00:00Z")));
+    Runnable run = () -> assertThatCode(() -> job.run(Duration.ZERO, lease -> account().balance++)).doesNotThrowAnyException();
+    Runnable rollBack = () -> {
+      throw new IllegalStateException("after the job");
+    };
+    assertThatThrownBy(() -> inTransaction(() -> inAudit(run), taken("a", true), rollBack)).hasMessage("after the job");
+    assertThat(lastAttempt()).isEqualTo(JobRun.Outcome.FAILED);
+    inTransaction(() -> assertThatCode(() -> job.run(Duration.ZERO, Lease::giveBack)).doesNotThrowAnyException());
+    assertThat(lastAttempt()).isEqualTo(JobRun.Outcome.GIVEN_BACK);
+    inTransaction(() -> assertThatThrownBy(() -> job.run(Duration.ZERO, lease -> rollBack.run())).hasMessage("after the job"));
+    assertThat(lastAttempt()).isEqualTo(JobRun.Outcome.FAILED);
+
+    inTransaction(run, taken("a", true));
+    inTransaction(run);
+
+    assertThat(lastAttempt()).isEqualTo(JobRun.Outcome.SUCCEEDED);
+    assertThat(account().balance).isEqualTo(1);
+    assertThat(log.lines()).isEmpty();
+  }
+
+  @Test
+  void aPeriodThatOutlastsItsTransactionRecordsItsOwnOutcome() throws Exception {
+    PeriodLock job = client.lock("a").oncePer(JobPeriod.beginningAt(Instant.parse("2020-01-01T00:00:00Z")));
+    List<Lease> leases = new ArrayList<>();
+    inTransaction(() -> assertThatCode(() -> leases.add(job.acquire(Duration.ZERO).lease())).doesNotThrowAnyException());
+    leases.get(0).succeed();
+    assertThat(lastAttempt()).isEqualTo(JobRun.Outcome.SUCCEEDED);
+  }
+
+  private JobRun.Outcome lastAttempt() throws InterruptedException {
+    return rival.reads().job("a").orElseThrow().lastAttempt().outcome();
   }
 
   @Test

@@ -62,7 +62,7 @@ final class ThreadTransaction implements TransactionSynchronization {
     enlist(hold, writing(OpenTransactions.hidden()), false);
   }
 
-  private static List<OpenTransactions.Active> writing(List<OpenTransactions.Active> all) {
+  static List<OpenTransactions.Active> writing(List<OpenTransactions.Active> all) {
     return all.stream().filter(it -> !it.readOnly()).toList();
   }
 

@@ -146,8 +146,9 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
           || TransactionHolds.ofThread().lendTo(lease)) {
         return;
       }
-      // The release of a period is its record, whose outcome the caller waits for.
-      if (lease.mode() == HoldMode.EXCLUSIVE && lease.period().isEmpty()) {
+      if (lease.period().isPresent()) {
+        PeriodTransactions.enlist(lease);
+      } else if (lease.mode() == HoldMode.EXCLUSIVE) {
         ThreadTransaction.enlist(lease);
       }
       if (!loadedContexts(this).isEmpty()) {

@@ -1,0 +1,74 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.JobRun.Outcome;
+import io.holdfast.client.Lease;
+import java.lang.System.Logger.Level;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.springframework.transaction.support.TransactionSynchronization;
+
+/**
+ * Records the outcome of a period that the application has acquired itself, once the thread's
+ * active transactions that can write have ended. A success before a rollback would lose the period
+ * for good. For the thread of those transactions. Needs spring-tx.
+ */
+final class PeriodTransactions implements TransactionSynchronization {
+  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
+
+  private final Lease lease;
+  private final Lease reporter;
+
+  /** A rollback to one of these does not undo the work. */
+  private final Set<Object> laterSavepoints = new HashSet<>();
+
+  private int open;
+  private boolean undone;
+
+  private PeriodTransactions(Lease lease, int open) {
+    this.lease = lease;
+    this.reporter = lease.shareToReport();
+    this.open = open;
+  }
+
+  static void enlist(Lease lease) {
+    List<OpenTransactions.Active> writing = ThreadTransaction.writing(OpenTransactions.active());
+    if (!writing.isEmpty()) {
+      PeriodTransactions all = new PeriodTransactions(lease, writing.size());
+      writing.forEach(transaction -> transaction.register().accept(all));
+      all.reporter.scoped(Thread.currentThread());
+    }
+  }
+
+  @Override
+  public void savepoint(Object savepoint) {
+    laterSavepoints.add(savepoint);
+  }
+
+  @Override
+  public void savepointRollback(Object savepoint) {
+    undone |= !laterSavepoints.contains(savepoint);
+  }
+
+  @Override
+  public void afterCompletion(int status) {
+    undone |= status != STATUS_COMMITTED;
+    if (--open > 0) {
+      return;
+    }
+    // A lease that is still held reports for itself, and giving a share back changes nothing.
+    Outcome outcome = lease.reportedOutcome().orElse(Outcome.GIVEN_BACK);
+    try {
+      if (outcome == Outcome.GIVEN_BACK) {
+        reporter.giveBack();
+      } else if (outcome == Outcome.SUCCEEDED && !undone) {
+        reporter.succeed();
+      } else {
+        reporter.release();
+      }
+    } catch (HoldfastException failure) {
+      LOG.log(Level.WARNING, "after the transaction of a job: " + failure.getMessage());
+    }
+  }
+}
