@@ -51,13 +51,17 @@ final class Omissions {
         });
   }
 
-  /** Further fields of events are harmless, unless they stand in for the values. */
+  /** Further fields of events are harmless, unless they may be the missing values. */
   static void demandValues(Recording recording, ReadOptions options) {
+    boolean reads =
+        recording.history.functions().stream()
+            .map(Functions::usual)
+            .anyMatch(Set.of("read", "get", "dequeue")::contains);
     recording.unknownColumns.forEach(
         (name, line) -> {
           Field field = Field.ofRecord(name).map(Field.Match::field).orElse(null);
           if (!recording.hasResults
-              && (field == Field.INPUT || field == Field.OUTPUT)
+              && (reads || field == Field.INPUT || field == Field.OUTPUT)
               && !options.ignores(name)) {
             throw new HistoryException(
                 "the events have %s, but no completion has a \"value\"; rename it to value, or pass --ignore-column %s"

@@ -23,7 +23,7 @@ public final class LockFields {
   private static final Pattern NAME =
       Pattern.compile(
           "(?i)\\s*(?:(fence|(?:fenc(?:e|ing).?)?token)|(mode|permits|limit)"
-              + "|(?:ttl|lease(?=.*s\\)?\\s*$))[\\s_(-]*(?:(ms|millis|milliseconds)|(s|secs?|seconds))?\\)?)\\s*");
+              + "|(?:ttl|lease(?!s\\s*$)(?=.*s\\)?\\s*$))[\\s_(-]*(?:(ms|millis|milliseconds)|(s|secs?|seconds))?\\)?)\\s*");
 
   private static final Pattern NUMBER = Pattern.compile("-?\\d{1,19}(\\.\\d{1,9})?");
 

@@ -34,9 +34,10 @@ public final class Refusals {
   private static final Pattern NAME =
       Pattern.compile("(?s)\\[[:\"]?([\\w-]+)[\\s,\"\\]].*|:?([\\w -]+)(?::.*)?");
 
-  /** Maelstrom's errors as its protocol has them. */
+  /** Maelstrom's errors as its protocol has them. Those of JavaScript have a name or a message. */
   private static final Pattern CODE =
-      Pattern.compile("(?s)\\{(?:.*[\\s,])?[:\"]?code\"?[\\s=:]+(20|22)\\b.*");
+      Pattern.compile(
+          "(?s)(?!.*\\b(?:name|message)\"?[\\s=:])\\{(?:.*[\\s,])?[:\"]?code\"?[\\s=:]+(20|22)\\b.*");
 
   private Refusals() {}
 

@@ -30,7 +30,14 @@ class RefusalsAndStartsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"leader not found", ":timeout", "{:code 11}", "{:code 200}"})
+  @ValueSource(
+      strings = {
+        "leader not found",
+        ":timeout",
+        "{:code 11}",
+        "{:code 200}",
+        "{:name \"AbortError\", :code 20}"
+      })
   void anotherErrorObservesNothing(String error) {
     assertThat(Said.of("", PUT + "1 :invoke :get nil\n1 :fail :get nil\t" + error + "\n").code())
         .isZero();
