@@ -52,6 +52,9 @@ public final class Lease implements AutoCloseable {
   /** The share that reports the outcome in this lease's place, until it is released. */
   private volatile @Nullable Lease reporter;
 
+  /** The lease whose {@link #reporter} this is. */
+  private volatile @Nullable Lease reportsFor;
+
   /** Whether it was released after its loss. Inside the core. */
   private boolean leftLost;
 
@@ -187,18 +190,26 @@ public final class Lease implements AutoCloseable {
   /**
    * As {@link #share}, for a framework whose transaction can still undo the work of a {@link
    * #period}. While the share is held, a release of this lease records nothing, and {@link
-   * #succeed} returns at once. The framework ends the share by {@link #reportedOutcome}.
+   * #succeed} returns at once. The share's {@code succeed} then records that outcome, and its
+   * {@code release} does so with a failure in place of a success.
    */
   public Lease shareToReport() {
     Lease share = share();
+    share.reportsFor = this;
     reporter = share;
     return share;
   }
 
-  /** Inside the core. */
-  boolean hasReporter() {
+  /** What a release with this outcome tells the hold; null if nothing. Inside the core. */
+  @Nullable RunOutcome reportOf(RunOutcome own) {
     Lease share = reporter;
-    return share != null && !share.released;
+    Lease source = reportsFor;
+    if (source == null) {
+      return share == null || share.released ? own : null;
+    } else if (!source.released) {
+      return null; // It will report for itself.
+    }
+    return source.outcome == RunOutcome.SUCCEEDED ? own : source.outcome;
   }
 
   /**
@@ -537,8 +548,9 @@ public final class Lease implements AutoCloseable {
     }
     endWork();
     lapsed = !core.stands();
-    if (core.attempt() != null && !hasReporter()) {
-      hold().report(outcome);
+    RunOutcome report = core.attempt() == null ? null : reportOf(outcome);
+    if (report != null) {
+      hold().report(report);
     }
     core.release(
         keepMillis,

@@ -32,7 +32,7 @@ final class RunEnd {
       lease.endsAs(outcome);
     }
     boolean isSentNow = reported && !hold.isShared();
-    boolean needsRecord = outcome == RunOutcome.SUCCEEDED && !(reported && lease.hasReporter());
+    boolean needsRecord = (reported ? lease.reportOf(outcome) : outcome) == RunOutcome.SUCCEEDED;
     lease.release(0, needsRecord ? success(isSentNow, completion) : completion);
   }
 

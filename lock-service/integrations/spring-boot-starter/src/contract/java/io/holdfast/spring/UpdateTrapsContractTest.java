@@ -304,6 +304,15 @@ class UpdateTrapsContractTest {
     assertThat(lastAttempt()).isEqualTo(JobRun.Outcome.SUCCEEDED);
   }
 
+  @Test
+  void aPeriodThatIsLostBeforeTheCommitRollsBack() {
+    PeriodLock job = client.lock("a").maxHold(Duration.ofSeconds(1)).oncePer(JobPeriod.beginningAt(Instant.parse("2020-01-01T00:00:00Z")));
+    Runnable run = () -> assertThatCode(() -> job.run(Duration.ZERO, lease -> account().balance++)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> inTransaction(run, () -> holdfast.advance(Duration.ofSeconds(2)))).isInstanceOf(LeaseLostException.class);
+    inTransaction(run);
+    assertThat(account().balance).isEqualTo(1);
+  }
+
   private JobRun.Outcome lastAttempt() throws InterruptedException {
     return rival.reads().job("a").orElseThrow().lastAttempt().outcome();
   }

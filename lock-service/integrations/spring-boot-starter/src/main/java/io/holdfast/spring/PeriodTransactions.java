@@ -51,21 +51,25 @@ final class PeriodTransactions implements TransactionSynchronization {
     undone |= !laterSavepoints.contains(savepoint);
   }
 
+  /** A period whose success cannot be recorded runs again, so its writes must not commit. */
+  @Override
+  public void beforeCommit(boolean readOnly) {
+    if (lease.reportedOutcome().orElse(Outcome.SUCCEEDED) == Outcome.SUCCEEDED) {
+      reporter.requireValid();
+    }
+  }
+
   @Override
   public void afterCompletion(int status) {
     undone |= status != STATUS_COMMITTED;
     if (--open > 0) {
       return;
     }
-    // A lease that is still held reports for itself, and giving a share back changes nothing.
-    Outcome outcome = lease.reportedOutcome().orElse(Outcome.GIVEN_BACK);
     try {
-      if (outcome == Outcome.GIVEN_BACK) {
-        reporter.giveBack();
-      } else if (outcome == Outcome.SUCCEEDED && !undone) {
-        reporter.succeed();
-      } else {
+      if (undone) {
         reporter.release();
+      } else {
+        reporter.succeed();
       }
     } catch (HoldfastException failure) {
       LOG.log(Level.WARNING, "after the transaction of a job: " + failure.getMessage());
