@@ -237,7 +237,7 @@ public final class PromiseTable {
   private static String legend(List<String> promises) {
     return promises.stream()
         .filter(MEANINGS::containsKey)
-        .map(it -> Html.format("<dt>%s</dt><dd>%s</dd>\n", it, MEANINGS.get(it)))
+        .map(it -> Html.format("<dt>%s</dt><dd>%s</dd>\n", it, MEANINGS.getOrDefault(it, "")))
         .collect(Collectors.joining("", "<dl class=\"quiet\">\n", "</dl>\n"));
   }
 

@@ -55,7 +55,7 @@ final class CleanUpScenario {
     this.stage = stage;
     this.client = client;
     failing = stage.intercept(client, new FailingCleanUp(failure, window));
-    hour = failure.ordinal();
+    hour = List.of(Failure.values()).indexOf(failure);
   }
 
   /** The failure outlasts the request timeout, after which no caller waits for the step. */
