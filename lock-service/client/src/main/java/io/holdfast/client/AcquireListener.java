@@ -2,19 +2,13 @@ package io.holdfast.client;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * Takes part in the blocking acquires of a client, on the acquiring thread. For frameworks that
- * relate locks to the state of a thread, such as its transaction; see {@link
- * HoldfastClient#addAcquireListener}.
+ * A {@linkplain HoldfastClient#addAcquireListener listener of acquires} that also offers holds for
+ * reuse. For frameworks that keep locks for a thread, as for its transaction.
  */
-public interface AcquireListener {
-  /**
-   * Gets each lease before the call returns or its work begins. What it throws is logged and
-   * changes nothing.
-   */
-  void acquired(Lease lease);
-
+public interface AcquireListener extends Consumer<Lease> {
   /**
    * An exclusive lease of the lock that the framework keeps for this thread, and that no work uses.
    * The acquire then {@linkplain Lease#share shares} it instead of waiting for it, unless it
@@ -22,7 +16,5 @@ public interface AcquireListener {
    *
    * @param wait how long the acquire would wait
    */
-  default Optional<Lease> reusable(String lock, Duration wait) {
-    return Optional.empty();
-  }
+  Optional<Lease> reusable(String lock, Duration wait);
 }

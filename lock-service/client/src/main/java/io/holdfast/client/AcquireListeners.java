@@ -11,16 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Consumer;
 
 /** See {@link HoldfastClient#addAcquireListener}. Safe for use by many threads. */
 final class AcquireListeners {
-  private final Set<AcquireListener> listeners = new CopyOnWriteArraySet<>();
+  private final Set<Consumer<Lease>> listeners = new CopyOnWriteArraySet<>();
 
-  void add(AcquireListener listener) {
+  void add(Consumer<Lease> listener) {
     listeners.add(listener);
   }
 
-  void remove(AcquireListener listener) {
+  void remove(Consumer<Lease> listener) {
     listeners.remove(listener);
   }
 
@@ -38,7 +39,8 @@ final class AcquireListeners {
     for (String lock : wish.locks()) {
       try {
         listeners.stream()
-            .flatMap(listener -> listener.reusable(lock, wait).stream())
+            .filter(AcquireListener.class::isInstance)
+            .flatMap(listener -> ((AcquireListener) listener).reusable(lock, wait).stream())
             .filter(kept -> kept.calls().equals(context.calls()))
             // A caller may rely on the end of its own session for the release.
             .filter(kept -> session == null || session.id() == kept.session())
@@ -53,9 +55,9 @@ final class AcquireListeners {
 
   /** On the thread that has waited for the leases. */
   void acquired(List<Lease> leases) {
-    for (AcquireListener listener : listeners) {
+    for (Consumer<Lease> listener : listeners) {
       try {
-        leases.forEach(listener::acquired);
+        leases.forEach(listener);
       } catch (Throwable thrown) { // The caller must get its leases, or nobody releases them.
         ClientLog.log(Level.WARNING, "an acquire listener threw an exception", thrown);
       }

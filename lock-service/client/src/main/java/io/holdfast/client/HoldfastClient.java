@@ -177,13 +177,17 @@ public final class HoldfastClient implements AutoCloseable {
         (SessionCore it) -> session(it));
   }
 
-  /** Adds a listener that takes part in each blocking acquire. For frameworks. */
-  public void addAcquireListener(AcquireListener listener) {
+  /**
+   * Adds a listener that gets each lease of a blocking acquire, on the acquiring thread, before the
+   * call returns or its work begins. What it throws is logged and changes nothing. For frameworks,
+   * which can offer holds for reuse with an {@link AcquireListener}.
+   */
+  public void addAcquireListener(Consumer<Lease> listener) {
     context.listeners().add(Objects.requireNonNull(listener, "listener"));
   }
 
   /** Undoes {@link #addAcquireListener}. */
-  public void removeAcquireListener(AcquireListener listener) {
+  public void removeAcquireListener(Consumer<Lease> listener) {
     context.listeners().remove(listener);
   }
 

@@ -165,6 +165,14 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
+   * Whether all leases that {@linkplain #share share} the hold were released before any loss, and
+   * none kept the lock taken. Never waits.
+   */
+  public boolean hasFreedLock() {
+    return !core.isHeld() && core.loss() == null && keptFor().isZero();
+  }
+
+  /**
    * Returns this lease if it is certainly held.
    *
    * @throws LeaseLostException if it is not

@@ -139,7 +139,7 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
     }
 
     @Override
-    public void acquired(Lease lease) {
+    public void accept(Lease lease) {
       // The holders of a semaphore do not exclude each other, so it protects no update.
       if (IN_GUARD.get() != null
           || lease.mode() == HoldMode.SEMAPHORE
