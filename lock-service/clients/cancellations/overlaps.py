@@ -68,7 +68,8 @@ def close_client(row: Host, rival: Rival) -> None:
 def lose_wrapper(way: str, row: Command) -> None:
     lock = way.replace(" ", "-")
     file, link, rival = file_of(row, lock), Link(row.cluster), Rival(row)
-    options = "--grace=2s", f"--endpoints={link.endpoints}"
+    # After its loss, `once` stands by until the wait ends.
+    options = "--grace=2s", "--wait=10s", f"--endpoints={link.endpoints}"
     job = "--", "sh", "-c", JOB, str(file)
     wrapper = row.start("1", f"{row.name}/{lock}", *options, ttl="3s", work=job)
     try:

@@ -34,6 +34,7 @@ final class SpringLocking implements Locking {
     context.register(HoldfastGuards.class, Guarded.class);
     context.registerBean(HoldfastClient.class, () -> client);
     // So that the client is closed while a guarded method still runs.
+    System.setProperty("spring.lifecycle.timeout-per-shutdown-phase", "100ms");
     DefaultLifecycleProcessor shutdown = new DefaultLifecycleProcessor();
     shutdown.setTimeoutPerShutdownPhase(100);
     context.registerBean("lifecycleProcessor", DefaultLifecycleProcessor.class, () -> shutdown);
