@@ -34,10 +34,10 @@ public final class Refusals {
   private static final Pattern NAME =
       Pattern.compile("(?s)\\[[:\"]?([\\w-]+)[\\s,\"\\]].*|:?([\\w -]+)(?::.*)?");
 
-  /** Maelstrom's errors as its protocol has them. Those of JavaScript have a name or a message. */
+  /** Maelstrom's errors as its protocol has them. Two of JavaScript have the same codes. */
   private static final Pattern CODE =
       Pattern.compile(
-          "(?s)(?!.*\\b(?:name|message)\"?[\\s=:])\\{(?:.*[\\s,])?[:\"]?code\"?[\\s=:]+(20|22)\\b.*");
+          "(?s)(?!.*(?:AbortError|QuotaExceededError))\\{(?:.*[\\s,])?[:\"]?code\"?[\\s=:]+(20|22)\\b.*");
 
   private Refusals() {}
 

@@ -17,6 +17,7 @@ class RefusalsAndStartsTest {
       strings = {
         "NotFound",
         "ErrNoKey",
+        "{:code 20, :message \"gone\"}",
         "key-does-not-exist: no such key",
         "{:code 20, :text \"gone\"}"
       })
