@@ -85,7 +85,7 @@ class Command(Row):
     def finish(self, process: Process, lock: str) -> str:
         """Does what a user would do after the command has exited, and returns its outcome."""
         output, errors = self._output(process)
-        for arguments in re.findall(r"(?m)To clean up, run: holdfast (.*)$", errors):
+        for arguments in re.findall(r"(?m)^To clean up, run: holdfast (.*)$", errors):
             self._succeed(*shlex.split(arguments))
             self.count("cleaned-up")
         if output:  # Only `acquire` prints, and then it holds the lock whatever its exit code.

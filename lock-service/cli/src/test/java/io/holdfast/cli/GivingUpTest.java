@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GivingUpTest {
   private static final Duration TTL = Duration.ofHours(1);
   private static final String ACQUIRE = "acquire --ttl=1h --wait=1h";
-  private static final String ADVICE = "To clean up, run: holdfast ";
+  private static final String ADVICE = "\nTo clean up, run: holdfast ";
 
   @TempDir private static Path data;
   private static LocalCluster cluster;

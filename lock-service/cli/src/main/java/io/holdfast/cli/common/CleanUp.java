@@ -1,5 +1,6 @@
 package io.holdfast.cli.common;
 
+import io.holdfast.cli.text.MaskingWriter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -46,8 +47,8 @@ public final class CleanUp {
     }
   }
 
-  /** The command comes last, so that a script can cut it out. */
+  /** The command has a line of its own, which a script can find whatever the lock is named. */
   public static String advice(String problem, String command) {
-    return problem + ". To clean up, run: " + command;
+    return "%s.%nTo clean up, run: %s".formatted(MaskingWriter.masked(problem), command);
   }
 }

@@ -38,8 +38,6 @@ public final class Connection {
   private static final Pattern NOT_ONLY_A_TOKEN =
       Pattern.compile("[\\h\\p{Cf}]|^[\"'\\p{Pi}]|^[A-Z_]*TOKEN=");
 
-  private static final Pattern PLAIN_WORD = Pattern.compile("[\\w./:,=@%+\\[\\]-]+");
-
   private final Environment environment = new Environment(System.getenv());
 
   // Both opened once: a pipe cannot be read again, and a warning must not repeat.
@@ -250,7 +248,7 @@ public final class Connection {
                 " "
                     + it.longestName()
                     + " "
-                    + shellWord(String.join(",", it.originalStringValues())))
+                    + ShellWord.of(String.join(",", it.originalStringValues())))
         .distinct()
         .collect(Collectors.joining());
   }
@@ -258,12 +256,8 @@ public final class Connection {
   /** Another command for the same peers, as it is typed into a shell. */
   public String commandLine(String command, String... arguments) {
     return Arrays.stream(arguments)
-        .map(Connection::shellWord)
+        .map(ShellWord::of)
         .collect(Collectors.joining(" ", "holdfast " + command + asOptions() + " ", ""));
-  }
-
-  private static String shellWord(String text) {
-    return PLAIN_WORD.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   /** Whether commands reach a peer there without any option. */

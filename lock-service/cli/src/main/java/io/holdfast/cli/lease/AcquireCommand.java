@@ -5,6 +5,7 @@ import io.holdfast.cli.common.Connection;
 import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.common.LockMode;
 import io.holdfast.cli.common.LockUsers;
+import io.holdfast.cli.common.ShellWord;
 import io.holdfast.cli.common.WaitNotice;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.Problem;
@@ -199,9 +200,12 @@ public final class AcquireCommand implements Callable<Integer> {
       return false;
     }
     if (!json) {
-      out.printf(
-          "release it with: holdfast release %s --session %d --token %d%s%n",
-          lock, session, token, connection.asOptions());
+      String name = ShellWord.of(lock);
+      String options =
+          "--session %d --token %d%s".formatted(session, token, connection.asOptions());
+      out.println(
+          "release it with: holdfast release "
+              + (lock.startsWith("-") ? options + " -- " + name : name + " " + options));
     }
     return true;
   }
