@@ -1,5 +1,7 @@
 package io.holdfast.server.log;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import com.fasterxml.jackson.core.JsonFactory;
@@ -45,10 +47,9 @@ final class JsonLineEncoder extends LineEncoder {
         json.writeStringField("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
       }
       json.writeEndObject();
-      json.writeRaw('\n');
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return bytes.toByteArray();
+    return (visible(bytes.toString(UTF_8)) + '\n').getBytes(UTF_8);
   }
 }

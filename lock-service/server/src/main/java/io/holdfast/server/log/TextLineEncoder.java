@@ -5,10 +5,6 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import java.nio.charset.StandardCharsets;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
-import java.util.HexFormat;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.slf4j.event.KeyValuePair;
 
 /**
@@ -19,7 +15,6 @@ final class TextLineEncoder extends LineEncoder {
   private static final DateTimeFormatter MILLIS =
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
 
-  private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
   private static final int LEVEL_WIDTH = 5;
 
   private final String peer;
@@ -62,25 +57,8 @@ final class TextLineEncoder extends LineEncoder {
             : text.replace("\\", "\\\\").replace("\"", "\\\""));
   }
 
-  private static String visible(String text) {
-    return INVISIBLE
-        .matcher(text)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(
-                    found
-                        .group()
-                        .chars()
-                        .mapToObj(unit -> escape((char) unit))
-                        .collect(Collectors.joining())));
-  }
-
-  private static String escape(char unit) {
-    return "\\u" + HexFormat.of().toHexDigits(unit);
-  }
-
   private static String folded(String text) {
     boolean isOneLine = text.indexOf('\n') < 0 && text.indexOf('\r') < 0;
-    return isOneLine ? text : text.strip().replaceAll("[\\r\\n]+", " | ");
+    return visible(isOneLine ? text : text.strip().replaceAll("[\\r\\n]+\\t*", " | "));
   }
 }

@@ -65,6 +65,23 @@ class LoggingTest {
   }
 
   @Test
+  void aUsersTextCannotEndOrReorderALine() throws Exception {
+    String text = "a\u202eb\u2028c\u0085d";
+    for (LogFormat format : List.of(LogFormat.TEXT, LogFormat.JSON)) {
+      Logging.configure(format, LogLevel.INFO, "peer-3", written);
+      LOG.atInfo()
+          .addKeyValue("lock", text)
+          .addKeyValue("reply", new JsonValue('"' + text + '"'))
+          .log(text);
+    }
+
+    assertThat(lines()).hasSize(2).allMatch(line -> line.matches("[ -~]+"));
+    JsonNode event = new ObjectMapper().readTree(lines().get(1));
+    assertThat(List.of("message", "lock", "reply"))
+        .allSatisfy(field -> assertThat(event.path(field).asText()).isEqualTo(text));
+  }
+
+  @Test
   void aJsonValueIsEmbeddedAsJson() throws Exception {
     Logging.configure(LogFormat.JSON, LogLevel.INFO, "peer-3", written);
     LOG.atInfo().addKeyValue("reply", new JsonValue("{\"released\":2}")).log("forceRelease");
