@@ -1,10 +1,13 @@
 # Alerts for one or more Holdfast clusters. Prometheus must scrape each cluster as a separate job whose name starts
 # with 'holdfast'. docs/monitoring.md has a runbook for each alert.
+# Every alert keeps the label 'namespace', by which the Prometheus Operator routes it to a team's receiver.
 groups:
   - name: holdfast
     rules:
       - alert: HoldfastNoLeader
-        expr: sum by (job) (holdfast_peer_leader) == 0 or sum by (job) (up{job=~"holdfast.*"}) == 0
+        expr: >-
+          (sum by (job, namespace) (holdfast_peer_leader) unless on (job) holdfast_peer_leader == 1)
+          or (sum by (job, namespace) (up{job=~"holdfast.*"}) unless on (job) up{job=~"holdfast.*"} == 1)
         for: 15s
         labels:
           severity: critical
@@ -57,7 +60,7 @@ groups:
 
       # Kubernetes drops the target of a pod without an address, which then has no 'up'. The window spans an election.
       - alert: HoldfastPeerMissing
-        expr: max by (job, voter) (max_over_time(holdfast_peer_voter_silent[1m])) == 1
+        expr: max by (job, namespace, voter) (max_over_time(holdfast_peer_voter_silent[1m])) == 1
         for: 5m
         labels:
           severity: warning
@@ -77,7 +80,7 @@ groups:
           runbook_url: docs/monitoring.md#holdfastpeernotready
 
       - alert: HoldfastPeerDuplicated
-        expr: max by (job, to, address, other_address) (holdfast_transport_duplicate) == 1
+        expr: max by (job, namespace, to, address, other_address) (holdfast_transport_duplicate) == 1
         for: 1m
         labels:
           severity: critical
@@ -87,7 +90,7 @@ groups:
           runbook_url: docs/monitoring.md#holdfastpeerduplicated
 
       - alert: HoldfastLeaderChanges
-        expr: max by (job) (increase(holdfast_peer_leader_changes_total[10m])) > 6
+        expr: max by (job, namespace) (increase(holdfast_peer_leader_changes_total[10m])) > 6
         labels:
           severity: warning
         annotations:
@@ -106,7 +109,7 @@ groups:
           runbook_url: docs/monitoring.md#holdfastdiskfull
 
       - alert: HoldfastDiskSlow
-        expr: histogram_quantile(0.99, sum by (job, peer, le) (rate(holdfast_storage_commit_seconds_bucket[5m]))) > 0.1
+        expr: histogram_quantile(0.99, sum by (job, namespace, peer, le) (rate(holdfast_storage_commit_seconds_bucket[5m]))) > 0.1
         for: 5m
         labels:
           severity: warning
@@ -117,7 +120,7 @@ groups:
 
       # The window is shorter than 'for', so that one slow commit of an idle cluster does not fire.
       - alert: HoldfastCommitsSlow
-        expr: histogram_quantile(0.5, sum by (job, le) (rate(holdfast_peer_commit_seconds_bucket[3m]))) > 0.1
+        expr: histogram_quantile(0.5, sum by (job, namespace, le) (rate(holdfast_peer_commit_seconds_bucket[3m]))) > 0.1
         for: 5m
         labels:
           severity: warning
@@ -127,7 +130,7 @@ groups:
           runbook_url: docs/monitoring.md#holdfastcommitsslow
 
       - alert: HoldfastRequestsRefused
-        expr: sum by (job, peer) (rate(holdfast_gateway_overloaded_total[5m])) > 0
+        expr: sum by (job, namespace, peer) (rate(holdfast_gateway_overloaded_total[5m])) > 0
         for: 1m
         labels:
           severity: warning
@@ -138,7 +141,7 @@ groups:
 
       - alert: HoldfastLimitNearlyReached
         expr: >-
-          max by (job) (holdfast_peer_share_used_percent >= 80
+          max by (job, namespace) (holdfast_peer_share_used_percent >= 80
           or holdfast_peer_limit_used_percent >= 80
           or holdfast_gateway_connections_used_percent >= 80)
         for: 1m
@@ -151,7 +154,7 @@ groups:
 
       - alert: HoldfastLimitExceeded
         expr: >-
-          sum by (job, peer) (increase(holdfast_peer_limit_refusals_total[5m]) > 0
+          sum by (job, namespace, peer) (increase(holdfast_peer_limit_refusals_total[5m]) > 0
           or increase(holdfast_gateway_watches_refused_total[5m]) > 0
           or increase(holdfast_gateway_connections_refused_total[5m]) > 0)
         labels:
@@ -162,7 +165,7 @@ groups:
           runbook_url: docs/monitoring.md#holdfastlimitexceeded
 
       - alert: HoldfastSessionsExpire
-        expr: max by (job) (rate(holdfast_peer_sessions_expired_total[5m])) > 0.1
+        expr: max by (job, namespace) (rate(holdfast_peer_sessions_expired_total[5m])) > 0.1
         for: 5m
         labels:
           severity: warning
@@ -172,7 +175,7 @@ groups:
           runbook_url: docs/monitoring.md#holdfastsessionsexpire
 
       - alert: HoldfastLockHeldLong
-        expr: max by (job) (holdfast_peer_contended_hold_seconds) > 15 * 60
+        expr: max by (job, namespace) (holdfast_peer_contended_hold_seconds) > 15 * 60
         for: 5m
         labels:
           severity: warning
@@ -183,7 +186,7 @@ groups:
 
       # Each peer judges by its own clock and state. The leader's state is current.
       - alert: HoldfastJobOverdue
-        expr: max by (job) (holdfast_peer_jobs_overdue * holdfast_peer_leader) > 0
+        expr: max by (job, namespace) (holdfast_peer_jobs_overdue * holdfast_peer_leader) > 0
         for: 5m
         labels:
           severity: warning
@@ -196,7 +199,7 @@ groups:
       # interrupt an alert. The series without the label 'lock' counts the jobs that are not named.
       - alert: HoldfastJobFailing
         expr: >-
-          max by (job, lock) (holdfast_peer_jobs_in_trouble{state="failing"}
+          max by (job, namespace, lock) (holdfast_peer_jobs_in_trouble{state="failing"}
           unless on (job, peer) (holdfast_peer_leader == 0 and on (job) holdfast_peer_leader == 1)) > 0
         for: 1m
         labels:
@@ -209,7 +212,7 @@ groups:
       # A late job is failing between two attempts, and overrunning in a retry after its period. Neither resets this alert.
       - alert: HoldfastJobLate
         expr: >-
-          max by (job, lock) ((holdfast_peer_jobs_in_trouble{state="late"} > 0
+          max by (job, namespace, lock) ((holdfast_peer_jobs_in_trouble{state="late"} > 0
           or max_over_time(holdfast_peer_jobs_in_trouble{state="late"}[2m])
           and ignoring (state) holdfast_peer_jobs_in_trouble{state=~"failing|overrunning"} > 0)
           unless on (job, peer) (holdfast_peer_leader == 0 and on (job) holdfast_peer_leader == 1)) > 0
@@ -223,7 +226,7 @@ groups:
 
       - alert: HoldfastJobOverrunning
         expr: >-
-          max by (job, lock) (holdfast_peer_jobs_in_trouble{state="overrunning"}
+          max by (job, namespace, lock) (holdfast_peer_jobs_in_trouble{state="overrunning"}
           unless on (job, peer) (holdfast_peer_leader == 0 and on (job) holdfast_peer_leader == 1)) > 0
         for: 1m
         labels:
@@ -235,7 +238,7 @@ groups:
 
       - alert: HoldfastJobMissed
         expr: >-
-          max by (job, lock) (holdfast_peer_jobs_in_trouble{state="missed"}
+          max by (job, namespace, lock) (holdfast_peer_jobs_in_trouble{state="missed"}
           unless on (job, peer) (holdfast_peer_leader == 0 and on (job) holdfast_peer_leader == 1)) > 0
         for: 1m
         labels:
@@ -246,7 +249,7 @@ groups:
           runbook_url: docs/monitoring.md#holdfastjobmissed
 
       - alert: HoldfastJobCapacity
-        expr: max by (job) (holdfast_peer_jobs_capacity_used_percent) >= 80
+        expr: max by (job, namespace) (holdfast_peer_jobs_capacity_used_percent) >= 80
         for: 1m
         labels:
           severity: warning
@@ -257,7 +260,9 @@ groups:
 
       # Peers of earlier releases publish neither metric, so one upgraded peer is enough to notice.
       - alert: HoldfastFeatureLevelHeldBack
-        expr: max by (job) (holdfast_peer_feature_level_supported) > max by (job) (holdfast_peer_feature_level)
+        expr: >-
+          max by (job, namespace) (holdfast_peer_feature_level_supported)
+          > on (job) group_left () max by (job) (holdfast_peer_feature_level)
         for: 1h
         labels:
           severity: warning

@@ -249,3 +249,54 @@ tests:
       - expr: max by (job) (max_over_time(ALERTS{alertname="HoldfastCommitsSlow", alertstate="firing"}[20m]))
         eval_time: 20m
         exp_samples: [{labels: '{job="slow"}', value: 1}]
+
+  - name: every rule keeps the namespace
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast-a", namespace="shop"}', values: 0x5}
+      - {series: 'holdfast_peer_ready{job="holdfast-a", namespace="shop"}', values: 0x5}
+      - {series: 'holdfast_storage_disk_free_bytes{job="holdfast-a", namespace="shop"}', values: 0x5}
+      - {series: 'holdfast_peer_feature_level{job="holdfast-a", namespace="shop"}', values: 0x5}
+      - {series: 'holdfast_peer_share_used_percent{job="holdfast-a", namespace="shop"}', values: 1000x5}
+      - {series: 'holdfast_peer_contended_hold_seconds{job="holdfast-a", namespace="shop"}', values: 1000x5}
+      - {series: 'holdfast_peer_jobs_capacity_used_percent{job="holdfast-a", namespace="shop"}', values: 1000x5}
+      - {series: 'holdfast_peer_degraded{job="holdfast-a", namespace="shop"}', values: 1x5}
+      - {series: 'holdfast_storage_damaged{job="holdfast-a", namespace="shop"}', values: 1x5}
+      - {series: 'holdfast_peer_voter_silent{job="holdfast-a", namespace="shop"}', values: 1x5}
+      - {series: 'holdfast_transport_duplicate{job="holdfast-a", namespace="shop"}', values: 1x5}
+      - {series: 'holdfast_peer_jobs_overdue{job="holdfast-a", namespace="shop"}', values: 1x5}
+      - {series: 'holdfast_peer_feature_level_supported{job="holdfast-a", namespace="shop"}', values: 1x5}
+      - {series: 'holdfast_gateway_certificate_expiry_seconds{job="holdfast-a", namespace="shop"}', values: 1x5}
+      - {series: 'holdfast_transport_certificate_expiry_seconds{job="holdfast-a", namespace="shop"}', values: 1x5}
+      - {series: 'holdfast_secrets_failing{job="holdfast-a", namespace="shop"}', values: 1x5}
+      - {series: 'holdfast_audit_file_failing{job="holdfast-a", namespace="shop"}', values: 1x5}
+      - {series: 'holdfast_peer_leader{job="holdfast-a", namespace="shop"}', values: 1x5}
+      - {series: 'holdfast_storage_repairs_total{job="holdfast-a", namespace="shop"}', values: 0+60x5}
+      - {series: 'holdfast_peer_leader_changes_total{job="holdfast-a", namespace="shop"}', values: 0+60x5}
+      - {series: 'holdfast_gateway_overloaded_total{job="holdfast-a", namespace="shop"}', values: 0+60x5}
+      - {series: 'holdfast_peer_limit_refusals_total{job="holdfast-a", namespace="shop"}', values: 0+60x5}
+      - {series: 'holdfast_peer_sessions_expired_total{job="holdfast-a", namespace="shop"}', values: 0+60x5}
+      - {series: 'holdfast_log_lines_dropped_total{job="holdfast-a", namespace="shop"}', values: 0+60x5}
+      - {series: 'holdfast_storage_commit_seconds_bucket{job="holdfast-a", namespace="shop", le="1"}', values: 0+60x5}
+      - {series: 'holdfast_storage_commit_seconds_bucket{job="holdfast-a", namespace="shop", le="+Inf"}', values: 0+60x5}
+      - {series: 'holdfast_peer_commit_seconds_bucket{job="holdfast-a", namespace="shop", le="1"}', values: 0+60x5}
+      - {series: 'holdfast_peer_commit_seconds_bucket{job="holdfast-a", namespace="shop", le="+Inf"}', values: 0+60x5}
+      - {series: 'holdfast_peer_jobs_in_trouble{job="holdfast-a", namespace="shop", state="failing"}', values: 1x5}
+      - {series: 'holdfast_peer_jobs_in_trouble{job="holdfast-a", namespace="shop", state="late"}', values: 1x5}
+      - {series: 'holdfast_peer_jobs_in_trouble{job="holdfast-a", namespace="shop", state="overrunning"}', values: 1x5}
+      - {series: 'holdfast_peer_jobs_in_trouble{job="holdfast-a", namespace="shop", state="missed"}', values: 1x5}
+    promql_expr_test:
+      - expr: count by (namespace) (ALERTS)
+        eval_time: 5m
+        exp_samples: [{labels: '{namespace="shop"}', value: 29}]
+
+  - name: a cluster that spans namespaces is judged as a whole
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast-a", namespace="east"}', values: 1x5}
+      - {series: 'up{job="holdfast-a", namespace="west"}', values: 1x5}
+      - {series: 'up{job="holdfast-a", namespace="north"}', values: 0x5}
+      - {series: 'holdfast_peer_leader{job="holdfast-a", namespace="east"}', values: 1x5}
+      - {series: 'holdfast_peer_leader{job="holdfast-a", namespace="west"}', values: 0x5}
+    alert_rule_test:
+      - {alertname: HoldfastNoLeader, eval_time: 5m, exp_alerts: []}

@@ -94,6 +94,37 @@ class MonitoringTest {
         Files.writeString(folder.resolve("test.yaml"), test).toString());
   }
 
+  @Test
+  void everyTileTurnsRedWhenAllPeersAreDown() throws Exception {
+    assumeTrue(canRun(), "root and Prometheus (apt install prometheus)");
+    JsonNode dashboard = new ObjectMapper().readTree(FILES.resolve("dashboard.json").toFile());
+    List<JsonNode> tiles =
+        dashboard
+            .path("panels")
+            .valueStream()
+            .filter(it -> it.path("type").asText().equals("stat"))
+            .toList();
+    assertThat(tiles).isNotEmpty();
+
+    try (Prometheus prometheus = new Prometheus(folder, JOB, "http", List.of(), List.of())) {
+      await("Prometheus answers").until(() -> hasNumber(prometheus.query("vector(1)")));
+      for (JsonNode tile : tiles) {
+        JsonNode target = tile.at("/targets/0");
+        JsonNode value = prometheus.query(target.path("expr").asText()).at("/0/value/1");
+        // Grafana shows "No data" in the colour of the first step.
+        String colour = "";
+        for (JsonNode step : tile.at("/fieldConfig/defaults/thresholds/steps")) {
+          if (step.path("value").isNull()
+              || value.asDouble(Double.NaN) >= step.path("value").asDouble()) {
+            colour = step.path("color").asText();
+          }
+        }
+        assertThat(colour).as("%s", tile.path("title")).isEqualTo("red");
+        assertThat(target.path("instant").asBoolean()).as("a range keeps old values").isTrue();
+      }
+    }
+  }
+
   private Set<String> alertsOfACluster(List<Path> rules) throws Exception {
     ClusterPlan plan =
         ClusterPlan.onFreePorts("watched", folder, 3)

@@ -41,7 +41,7 @@ final class Prometheus implements AutoCloseable {
           - job_name: %s
             scheme: %s
             tls_config: {insecure_skip_verify: true}
-            static_configs: [{targets: %s}]
+            static_configs: [{targets: %s, labels: {namespace: shop}}]
         """
             .formatted(
                 JSON.valueToTree(rules.stream().map(Path::toString).toList()),

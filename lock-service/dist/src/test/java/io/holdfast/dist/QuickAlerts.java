@@ -90,7 +90,8 @@ final class QuickAlerts {
 
   private void repeatUntilFiring(String alert, String matchers, Fault fault) {
     String query =
-        "ALERTS{alertstate='firing',alertname='%s',%s}".formatted(PREFIX + alert, matchers);
+        "ALERTS{alertstate='firing',namespace='shop',alertname='%s',%s}"
+            .formatted(PREFIX + alert, matchers);
     await(query)
         .pollInterval(POLL)
         .until(
