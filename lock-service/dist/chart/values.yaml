@@ -66,6 +66,7 @@ peerTls:
 
 # Who may do what: a secret with principals.json, and in 'token' the bearer token of a principal that may 'admin' the
 # empty prefix. The peers need it to change the members.
+# Without it every client is an administrator, so the chart needs networkPolicy.clients or 'auth.enabled: false' in config.
 auth:
   secretName: ""
 
@@ -82,7 +83,7 @@ networkPolicy:
 # Needs the Prometheus operator.
 monitoring:
   serviceMonitor: false
-  # A secret with, in 'token', the bearer token of a principal for Prometheus. Default: the administrator's in 'auth'.
+  # A secret with, in 'token', the bearer token of a principal for Prometheus. Required with auth.secretName.
   tokenSecretName: ""
   # The job of this cluster; it must begin with 'holdfast' and differ from that of every other release.
   # Default: holdfast-NAMESPACE.RELEASE

@@ -37,7 +37,7 @@ spec:
       {{- if .Values.auth.secretName }}
       authorization:
         credentials:
-          name: {{ .Values.monitoring.tokenSecretName | default .Values.auth.secretName }}
+          name: {{ include "holdfast.monitoringToken" . }}
           key: token
       {{- end }}
 {{- end }}
@@ -67,6 +67,8 @@ spec:
           for: 2m
           labels:
             severity: critical
+            # Not in the selector: a job that the chart does not scrape may lack this label.
+            namespace: {{ .Release.Namespace | quote }}
           annotations:
             summary: {{ printf "Prometheus finds no peer of %s" $job | quote }}
             description: No pod has an address, or none is scraped. No other alert of this cluster can fire.

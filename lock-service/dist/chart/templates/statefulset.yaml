@@ -50,6 +50,7 @@ spec:
     {{- $defaults := include "holdfast.defaults" . }}
     {{- $config := dict }}
     {{- include "holdfast.flatten" (dict "from" .Values.config "to" $config "prefix" "") }}
+    {{- include "holdfast.checkAccess" (dict "chart" . "config" $config) }}
     metadata:
       labels:
         {{- include "holdfast.labels" . | nindent 8 }}
@@ -136,6 +137,8 @@ spec:
             {{- if .Values.auth.secretName }}
             - --set=auth.enabled=true
             - --set=auth.principals-file=/etc/holdfast/auth/principals.json
+            {{- else if not (hasKey $config "auth.enabled") }}
+            - --set=auth.enabled=false
             {{- end }}
             {{- if eq $defaults "1" }}
             {{- range $key, $value := dict "data.heal" "true" "session.ttl-max-millis" "600000" }}

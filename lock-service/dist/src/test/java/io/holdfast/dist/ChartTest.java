@@ -95,6 +95,7 @@ class ChartTest {
                 .set("monitoring.rules", "true")
                 .set("monitoring.dashboard", "true")
                 .set("monitoring.documents", "https://example.org/")
+                .set("monitoring.tokenSecretName", "prometheus")
                 .set("tls.secretName", "tls")
                 .set("auth.secretName", "principals"));
 
@@ -114,6 +115,20 @@ class ChartTest {
   }
 
   private static TemplateCommand template(Path chart, String namespace, String release) {
+    return withoutValues(chart, namespace, release)
+        .set("networkPolicy.clients[0].podSelector.matchLabels.app", "shop");
+  }
+
+  /** Takes values as {@code KEY=VALUE}, separated by spaces. */
+  private static TemplateCommand withOnly(String values) {
+    TemplateCommand template = withoutValues(CHART, "shop", "locks");
+    for (String value : values.split(" ", -1)) {
+      template.set(value.split("=", -1)[0], value.split("=", -1)[1]);
+    }
+    return template;
+  }
+
+  private static TemplateCommand withoutValues(Path chart, String namespace, String release) {
     return new Helm(chart)
         .template()
         .withName(release)
@@ -160,6 +175,50 @@ class ChartTest {
         peer(objects(template(CHART, "shop", "locks").set("resources.limits.memory", limit)));
 
     assertThat(peer.getResources().getRequests().get("memory")).hasToString(request);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "auth.secretName=principals, true",
+    "networkPolicy.clients[0].ipBlock.cidr=10.0.0.0/8, false",
+    "config.auth.enabled=false, false",
+    "config.auth\\.enabled=false networkPolicy.enabled=false, false"
+  })
+  void eachChoiceOfAccessReachesThePeer(String values, boolean authenticates) throws IOException {
+    assertThat(peer(objects(withOnly(values))).getArgs())
+        .filteredOn(argument -> argument.startsWith("--set=auth.enabled"))
+        .containsExactly("--set=auth.enabled=" + authenticates);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "replicas=3, would be an administrator",
+    "tls.secretName=tls, would be an administrator",
+    "networkPolicy.clients[0].ipBlock.cidr=10.0.0.0/8 networkPolicy.enabled=false, would be an administrator",
+    "auth.secretName=a config.auth.enabled=false, would turn off the authentication",
+    "auth.secretName=a monitoring.serviceMonitor=true, monitoring.tokenSecretName",
+    "auth.secretName=a monitoring.serviceMonitor=true monitoring.tokenSecretName=a, a token of its own"
+  })
+  void nobodyBecomesAnAdministratorByDefault(String values, String refusal) {
+    assertThatThrownBy(withOnly(values)::call).hasMessageContaining(refusal);
+  }
+
+  @Test
+  void prometheusGetsItsOwnToken() throws IOException {
+    ServiceMonitor monitor =
+        (ServiceMonitor) Use.WATCHED.objects().get("ServiceMonitor locks-holdfast");
+    assertThat(
+            monitor.getSpec().getEndpoints().get(0).getAuthorization().getCredentials().getName())
+        .isEqualTo("prometheus");
+  }
+
+  @Test
+  void theAlertForAnAbsentClusterHasItsNamespace() throws IOException {
+    PrometheusRule rules =
+        (PrometheusRule) Use.WATCHED.objects().get("PrometheusRule locks-holdfast");
+    assertThat(rules.getSpec().getGroups().get(1).getRules())
+        .singleElement()
+        .satisfies(rule -> assertThat(rule.getLabels()).containsEntry("namespace", "shop"));
   }
 
   @Test
