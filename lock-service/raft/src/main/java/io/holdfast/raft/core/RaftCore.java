@@ -9,6 +9,7 @@ import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.SnapshotId;
 import io.holdfast.raft.membership.ConfigurationHistory;
 import io.holdfast.raft.membership.MembershipChange;
+import io.holdfast.raft.membership.Quorum;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.Message.InstallSnapshotReply;
 import io.holdfast.raft.message.Message.VoteReply;
@@ -167,6 +168,20 @@ public final class RaftCore {
    */
   public void peerSilent(PeerId peer) {
     newcomers.introduceTo(peer);
+  }
+
+  /**
+   * These other peers ignore this process, because another one has its store identity. If they are
+   * a majority of the voters, it gives that identity up: their verdict ends with their processes.
+   * With an even number of voters, any two majorities share another voter, so a copy is harmless.
+   */
+  public void ignoredAsCopyBy(List<PeerId> peers) {
+    if (!peers.isEmpty()
+        && degradedReason == null
+        && Quorum.isQuorum(state.configuration(), peers::contains)) {
+      roles.becomeFollower(state.currentTerm(), null);
+      state.giveUpStore();
+    }
   }
 
   /**
@@ -404,6 +419,11 @@ public final class RaftCore {
    */
   public long attestedBeforeRollback() {
     return messages.follower().attestedBeforeRollback();
+  }
+
+  /** Whether this process was recognised as a copy, and its new store identity is durable. */
+  public boolean hasGivenUpStore() {
+    return state.hasGivenUpStore();
   }
 
   /** Why this peer takes part in no cluster yet, for people; empty when it follows a leader. */

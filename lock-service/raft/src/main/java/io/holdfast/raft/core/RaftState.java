@@ -45,6 +45,10 @@ final class RaftState {
   private long formerStore;
 
   private long storeKnownWithBatch;
+
+  /** Whether this process has left its store identity to another process. */
+  private boolean gaveUpStore;
+
   private long currentTerm;
   private @Nullable PeerId vote;
   private @Nullable PeerId leader;
@@ -184,6 +188,22 @@ final class RaftState {
     storeHardState();
     storeKnownWithBatch = persist.coveringBatch();
     return true;
+  }
+
+  /**
+   * This process is a copy, and the original keeps the identity. No further message carries it,
+   * even before the new one is durable. The log stays, so this store never passes for an empty one.
+   */
+  void giveUpStore() {
+    store = newIdentity();
+    formerStore = store;
+    storeHardState();
+    storeKnownWithBatch = persist.coveringBatch();
+    gaveUpStore = true;
+  }
+
+  boolean hasGivenUpStore() {
+    return gaveUpStore && persist.isDurable(storeKnownWithBatch);
   }
 
   Sender sender() {

@@ -16,6 +16,7 @@ final class Announcements<R> {
   private long obstacleSinceNanos;
   private String toldObstacle = "";
   private long toldRollback;
+  private boolean toldOfCopy;
   private long readyTerm;
   private long foreignMessages;
 
@@ -41,6 +42,10 @@ final class Announcements<R> {
     if (core.attestedBeforeRollback() != toldRollback) {
       toldRollback = core.attestedBeforeRollback();
       listener.rolledBack(toldRollback);
+    }
+    if (core.hasGivenUpStore() && !toldOfCopy) {
+      toldOfCopy = true;
+      listener.gaveUpStore();
     }
   }
 

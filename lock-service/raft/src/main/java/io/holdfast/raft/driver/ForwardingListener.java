@@ -69,6 +69,11 @@ public abstract class ForwardingListener<R> implements NodeListener<R> {
   }
 
   @Override
+  public void gaveUpStore() {
+    next.gaveUpStore();
+  }
+
+  @Override
   public void leaderHeardInQuarantine(PeerId leader, long term) {
     next.leaderHeardInQuarantine(leader, term);
   }

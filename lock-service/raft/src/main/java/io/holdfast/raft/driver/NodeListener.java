@@ -59,6 +59,9 @@ public interface NodeListener<R> {
    */
   default void rolledBack(long attested) {}
 
+  /** A majority of the voters ignores this process as a copy. Its new store identity is durable. */
+  default void gaveUpStore() {}
+
   /**
    * This peer's store is damaged, and a peer of its cluster claims to lead. See {@link
    * RaftNode#heal}.

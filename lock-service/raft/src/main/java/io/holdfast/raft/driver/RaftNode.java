@@ -138,6 +138,7 @@ public final class RaftNode<R> implements EventLoop {
         quiet |= closing;
         return;
       }
+      parts.core().ignoredAsCopyBy(transport.ignoredAsCopyBy(parts.core().sender().store()));
       parts.core().tick();
       parts.announcements().tick(turnNanos);
       parts.silence().check(turnNanos);

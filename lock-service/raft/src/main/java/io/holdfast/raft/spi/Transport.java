@@ -60,6 +60,15 @@ public interface Transport extends AutoCloseable {
     return true;
   }
 
+  /**
+   * The other peers that currently ignore this process, because another one responds with this
+   * store at the member's address. No peer may be reported to both processes at the same time.
+   * Called in every turn.
+   */
+  default List<PeerId> ignoredAsCopyBy(long store) {
+    return List.of();
+  }
+
   /** For display; no decision depends on it. */
   default LinkState linkTo(PeerId peer) {
     return LinkState.UNKNOWN;

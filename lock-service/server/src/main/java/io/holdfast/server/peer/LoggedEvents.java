@@ -192,6 +192,16 @@ final class LoggedEvents extends ForwardingListener<CommandResult> {
   }
 
   @Override
+  public void gaveUpStore() {
+    super.gaveUpStore();
+    LOG.error(
+        "this process is a copy of {}, and has given up its store identity, so its votes do not"
+            + " count. Next step: stop it permanently, or, if the peer has moved"
+            + " here, run 'holdfast member move'; it then rejoins as a new store",
+        self);
+  }
+
+  @Override
   public void catchingUp(CatchUp progress) {
     super.catchingUp(progress);
     long seconds = progress.elapsedNanos() / 1_000_000_000;

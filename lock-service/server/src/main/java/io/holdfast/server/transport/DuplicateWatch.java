@@ -77,7 +77,8 @@ final class DuplicateWatch {
     if (duplicate.ignored()) {
       log.error(
           "two processes run as {}: one at its stored address {}, and a copy that connects from"
-              + " {} and is ignored. Next step: stop the copy, or, if the peer has moved, run"
+              + " {} and is ignored. It gives up its store identity once a majority of the voters"
+              + " ignores it. Next step: stop the copy, or, if the peer has moved, run"
               + " 'holdfast member move' with the addresses that it listens on",
           link.peer(),
           duplicate.address(),

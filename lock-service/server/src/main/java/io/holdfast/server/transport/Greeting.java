@@ -1,5 +1,6 @@
 package io.holdfast.server.transport;
 
+import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.wire.WireReader;
 import io.holdfast.raft.wire.WireWriter;
@@ -25,7 +26,9 @@ import java.util.Optional;
  * epoch      8
  * founding   8
  * contacts   a count, then for each: peer (2), epoch (8), IP address (a length and 4 or 16 bytes)
- * ping       8  absent in earlier releases
+ * ping       8  absent in earlier releases, like the following
+ * store      8
+ * copies     a count, then for each: process (8), store (8)
  * </pre>
  *
  * <p>Later releases may append fields. The digest replaces the frames' cluster fingerprint, which
@@ -33,12 +36,22 @@ import java.util.Optional;
  *
  * @param founding the identity of the peer's cluster; 0 while it is unknown
  * @param ping which ping of the connection this answers, from 1; 0 if none or unknown
+ * @param store the identity of the peer's store, or {@link Member#UNKNOWN_STORE}
  */
-record Greeting(PeerId peer, long epoch, long founding, List<Contact> contacts, long ping) {
+record Greeting(
+    PeerId peer,
+    long epoch,
+    long founding,
+    List<Contact> contacts,
+    long ping,
+    long store,
+    List<Copy> copies) {
   private static final int DIGEST_BYTES = 8;
   private static final int CONTACTS_MAX = 1_024;
   private static final int CONTACT_BYTES_MIN = 15;
   private static final int HOST_BYTES_MAX = 16;
+  private static final int COPIES_MAX = CONTACTS_MAX * (PeerProcesses.REMEMBERED_MAX + 1);
+  private static final int COPY_BYTES = 16;
 
   /**
    * A peer that responds at a host.
@@ -51,13 +64,23 @@ record Greeting(PeerId peer, long epoch, long founding, List<Contact> contacts, 
     }
   }
 
+  /**
+   * A process that the peer ignores; see {@link CopyNotices}.
+   *
+   * @param process see {@link PeerProcesses#idOf}
+   * @param store of the process at the member's stored address
+   */
+  record Copy(long process, long store) {}
+
   byte[] encode(String clusterId) {
     WireWriter out = new WireWriter(128).raw(new byte[DIGEST_BYTES]);
     out.int16(peer.value()).int64(epoch).int64(founding).number(contacts.size());
     for (Contact contact : contacts) {
       out.int16(contact.peer().value()).int64(contact.epoch()).bytes(contact.host().getAddress());
     }
-    byte[] bytes = out.int64(ping).toByteArray();
+    out.int64(ping).int64(store).number(copies.size());
+    copies.forEach(copy -> out.int64(copy.process()).int64(copy.store()));
+    byte[] bytes = out.toByteArray();
     System.arraycopy(digest(clusterId, bytes), 0, bytes, 0, DIGEST_BYTES);
     return bytes;
   }
@@ -82,7 +105,15 @@ record Greeting(PeerId peer, long epoch, long founding, List<Contact> contacts, 
                 InetAddress.getByAddress(in.bytes("contact host", HOST_BYTES_MAX))));
       }
       long ping = in.remaining() < Long.BYTES ? 0 : in.int64("ping");
-      return Optional.of(new Greeting(peer, epoch, founding, contacts, ping));
+      long store = Member.UNKNOWN_STORE;
+      List<Copy> copies = new ArrayList<>();
+      if (in.remaining() > Long.BYTES) {
+        store = in.int64("store");
+        for (int left = in.count("copies", COPIES_MAX, COPY_BYTES); left > 0; left--) {
+          copies.add(new Copy(in.int64("copy"), in.int64("copied store")));
+        }
+      }
+      return Optional.of(new Greeting(peer, epoch, founding, contacts, ping, store, copies));
     } catch (IllegalArgumentException | UnknownHostException malformed) {
       return Optional.empty();
     }

@@ -48,6 +48,7 @@ public final class JGroupsTransport implements Transport {
   private final FrameCodec codec;
   private final Refusals refusals = new Refusals();
   private final FrameBundler bundler = new FrameBundler(refusals);
+  private final CopyNotices notices;
   private final LinkWatch watch;
   private final ExecutorService closer =
       Executors.newSingleThreadExecutor(daemon("peer-connection-closer"));
@@ -78,7 +79,8 @@ public final class JGroupsTransport implements Transport {
     TransportSettings.Identity identity = settings.identity();
     this.self = identity.peer();
     this.codec = new FrameCodec(identity.clusterId(), self, identity.epoch());
-    this.watch = new LinkWatch(identity, () -> links, this::abort, refusals);
+    this.notices = new CopyNotices(identity.epoch(), this.timing);
+    this.watch = new LinkWatch(identity, () -> links, this::abort, refusals, notices);
   }
 
   private static ThreadFactory daemon(String name) {
@@ -233,7 +235,7 @@ public final class JGroupsTransport implements Transport {
     if (receivers.isEmpty()) {
       return;
     }
-    watch.founding(from.founding());
+    watch.speaksAs(from);
     byte[] frame;
     try {
       frame = codec.encode(from, receivers, message);
@@ -318,6 +320,11 @@ public final class JGroupsTransport implements Transport {
     }
     drop(peer);
     return true;
+  }
+
+  @Override
+  public List<PeerId> ignoredAsCopyBy(long store) {
+    return notices.ignoredBy(store, System.nanoTime());
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.holdfast.server.transport;
 
+import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.message.Sender;
 import io.holdfast.server.transport.Greeting.Contact;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,40 +10,53 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes this peer's {@link Greeting}, and reads those of the others: it closes connections that
  * lead to the wrong peer, and passes the addresses that it learns to their links. Any thread.
  */
 final class LinkWatch {
+  private static final Logger log = LoggerFactory.getLogger(JGroupsTransport.class);
+
   private final TransportSettings.Identity self;
   private final long epoch;
   private final Supplier<Map<PeerId, PeerLink>> links;
   private final Consumer<PeerConnection> closer;
   private final Refusals refusals;
+  private final CopyNotices notices;
   private volatile long founding;
+  private volatile long store = Member.UNKNOWN_STORE;
 
   LinkWatch(
       TransportSettings.Identity self,
       Supplier<Map<PeerId, PeerLink>> links,
       Consumer<PeerConnection> closer,
-      Refusals refusals) {
+      Refusals refusals,
+      CopyNotices notices) {
     this.self = self;
     this.epoch = self.epoch() == 0 ? 1 : self.epoch(); // 0 stands for a peer that does not greet
     this.links = links;
     this.closer = closer;
     this.refusals = refusals;
+    this.notices = notices;
   }
 
-  /** The identity of this peer's cluster, as its frames carry it. */
-  void founding(long current) {
-    if (founding != current) {
-      founding = current;
+  /** Takes the identities of this peer's cluster and store, as its frames carry them. */
+  void speaksAs(Sender sender) {
+    if (founding != sender.founding() || store != sender.store()) {
+      founding = sender.founding();
+      store = sender.store();
     }
   }
 
   byte[] greeting(long ping) {
-    return new Greeting(self.peer(), epoch, founding, contacts(), ping).encode(self.clusterId());
+    List<PeerProcesses.Verdict> verdicts =
+        links.get().values().stream().flatMap(it -> it.processes().verdicts().stream()).toList();
+    List<Greeting.Copy> copies = notices.issue(verdicts, System.nanoTime());
+    return new Greeting(self.peer(), epoch, founding, contacts(), ping, store, copies)
+        .encode(self.clusterId());
   }
 
   private List<Contact> contacts() {
@@ -64,11 +79,21 @@ final class LinkWatch {
       closeWrong(from, greeting.peer());
     } else if (mayShareCluster(greeting)) {
       // Otherwise the connection stays unproven but open, so that Raft can report the conflict.
-      if (!from.link().processes().greeted(greeting.epoch(), from.getIpAddress())) {
+      if (!from.link()
+          .processes()
+          .greeted(greeting.epoch(), greeting.store(), from.getIpAddress())) {
         closeWrong(from, "a copy of " + greeting.peer());
         return;
       }
-      from.link().outbound().greeted(from, greeting, System.nanoTime());
+      long now = System.nanoTime();
+      if (from.link().outbound().greeted(from, greeting, now)
+          && notices.greeted(greeting.peer(), greeting.copies(), now)) {
+        log.error(
+            "{} ignores this process, because another one responds at the stored address of {}."
+                + " Next step: stop the copy, or, if the peer has moved here, run 'holdfast member move'",
+            greeting.peer(),
+            self.peer());
+      }
     }
     if (sharesAddresses && !greeting.peer().equals(self.peer())) {
       greeting.contacts().forEach(this::report);

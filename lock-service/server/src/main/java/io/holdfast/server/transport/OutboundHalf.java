@@ -72,16 +72,19 @@ final class OutboundHalf {
     complained = true;
   }
 
+  /** Returns false for a late greeting, whose connection has been replaced. */
   @SuppressWarnings("ReferenceEquality") // Each connection has its own address object.
-  synchronized void greeted(DialedAddress address, Greeting received, long nowNanos) {
-    if (address == dialed) {
-      greeting = received;
-      greetedAtNanos = nowNanos;
-      responded = true;
-      silentChecks = 0;
-      roundTrips.answered(received.ping(), nowNanos);
-      failures.responded();
+  synchronized boolean greeted(DialedAddress address, Greeting received, long nowNanos) {
+    if (address != dialed) {
+      return false;
     }
+    greeting = received;
+    greetedAtNanos = nowNanos;
+    responded = true;
+    silentChecks = 0;
+    roundTrips.answered(received.ping(), nowNanos);
+    failures.responded();
+    return true;
   }
 
   synchronized void pinged(long nowNanos) {

@@ -1,6 +1,7 @@
 package io.holdfast.server.transport;
 
 import com.google.common.net.InetAddresses;
+import io.holdfast.raft.Member;
 import io.holdfast.server.transport.TransportMetrics.Duplicate;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -24,6 +25,8 @@ import java.util.function.Supplier;
  * <p>The process that then greets at the member's stored address is kept, and the others are
  * ignored until that address leads to them. The source of a frame cannot decide this, because NAT
  * changes it. What is ignored is an epoch and never a host, to which the member may move later.
+ *
+ * <p>A restart of this peer forgets all that, so {@link CopyNotices} passes it on to the copy.
  */
 final class PeerProcesses {
   /** In how many checks an epoch must return. */
@@ -40,6 +43,9 @@ final class PeerProcesses {
     NEW,
     IGNORED
   }
+
+  /** One process is ignored in favour of another; both as in {@link #idOf}. */
+  record Verdict(long ignored, long kept, long keptStore) {}
 
   private static final class Seen {
     private final long id;
@@ -67,6 +73,10 @@ final class PeerProcesses {
   /** The process that greeted last at each host of the stored address. */
   private final Map<InetAddress, Long> greeters = new HashMap<>();
 
+  /** The process that greeted last at any of these hosts, and its store at that time. */
+  private long kept = NONE;
+
+  private long keptStore = Member.UNKNOWN_STORE;
   private long latest = NONE;
   private long checks;
   private long sightings;
@@ -83,7 +93,7 @@ final class PeerProcesses {
   }
 
   /** Frames of the first format carry only the lower half of an epoch, and greetings 1 for 0. */
-  private static long idOf(long epoch) {
+  static long idOf(long epoch) {
     return Math.max(1, epoch & 0xFFFF_FFFFL);
   }
 
@@ -108,13 +118,15 @@ final class PeerProcesses {
   }
 
   /** A process has answered a ping at this host. Returns false if it is ignored. */
-  synchronized boolean greeted(long epoch, InetAddress at) {
+  synchronized boolean greeted(long epoch, long store, InetAddress at) {
     Seen process = find(epoch, at);
     process.host = at;
     Set<InetAddress> stored = storedHosts.get();
     greeters.keySet().retainAll(stored);
     if (stored.contains(at)) {
       greeters.put(at, process.id);
+      kept = process.id;
+      keptStore = store;
       pardon(process);
     }
     sight(process);
@@ -180,6 +192,13 @@ final class PeerProcesses {
 
   synchronized boolean ignores(long epoch) {
     return epoch != 0 && seen.stream().anyMatch(it -> it.ignored && it.id == idOf(epoch));
+  }
+
+  synchronized List<Verdict> verdicts() {
+    return seen.stream()
+        .filter(process -> process.ignored)
+        .map(process -> new Verdict(process.id, kept, keptStore))
+        .toList();
   }
 
   /** Counts one check. Time is counted in checks, so a pause of this process proves nothing. */

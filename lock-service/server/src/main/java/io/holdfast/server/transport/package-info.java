@@ -12,7 +12,7 @@
  *   <li>It restarts on the same port: The next message reconnects, and the new epoch replaces older
  *       connections. Under TLS this can take seconds, because a cold JVM performs two handshakes.
  *   <li>Two processes have one identity: Both are reported, and the one that is not at the stored
- *       address is ignored; see {@code PeerProcesses}.
+ *       address is ignored and notified; see {@code PeerProcesses} and {@code CopyNotices}.
  *   <li>A peer is partitioned: Without replies, Raft calls {@code dropIfSilent}. Each later message
  *       starts a new connect, which times out. {@code LinkTiming} has the deadlines.
  *   <li>A link is slow: While part of a packet arrives, the receiver tells Raft, which does not

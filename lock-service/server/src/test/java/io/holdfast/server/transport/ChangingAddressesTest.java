@@ -106,7 +106,8 @@ class ChangingAddressesTest {
     one.transport.connect(List.of(member(2, NOBODY, one.transport.port())));
     Greeting.Contact contact = new Greeting.Contact(two, 5, InetAddress.getByName(host(2)));
     byte[] greeting =
-        new Greeting(new PeerId(3), 5, 0, List.of(contact), 0).encode(TestPeer.CLUSTER);
+        new Greeting(new PeerId(3), 5, 0, List.of(contact), 0, 0, List.of())
+            .encode(TestPeer.CLUSTER);
     try (Socket socket = new Socket(host(1), one.transport.port())) {
       DataOutputStream out = new DataOutputStream(socket.getOutputStream());
       out.writeInt(greeting.length);

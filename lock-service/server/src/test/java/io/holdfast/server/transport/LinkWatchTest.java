@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.message.Sender;
 import io.holdfast.server.transport.Greeting.Contact;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -33,25 +34,28 @@ class LinkWatchTest {
   private final List<PeerConnection> closed = new ArrayList<>();
   private final PeerLink two = linkTo(TWO);
   private final PeerLink three = linkTo(THREE);
+  private final CopyNotices notices = new CopyNotices(1, LinkTiming.DEFAULT);
   private final LinkWatch watch =
       new LinkWatch(
           new TransportSettings.Identity(TestPeer.CLUSTER, new PeerId(1), 1),
           () -> Map.of(TWO, two, THREE, three),
           closed::add,
-          new Refusals());
+          new Refusals(),
+          notices);
   private boolean shakingHands;
   private boolean wrongCertificate;
 
   @ParameterizedTest
   @CsvSource({"0, 0, true", "5, 5, true", "5, 6, false", "0, 6, false", "5, 0, false"})
   void addressesAreTakenOnlyFromTheSameCluster(long own, long theirs, boolean taken) {
-    watch.founding(own);
+    watch.speaksAs(new Sender(new PeerId(1), 0, own, 0));
     ping();
-    respond(new Greeting(TWO, 7, theirs, List.of(new Contact(THREE, 7, ELSEWHERE)), 0));
+    respond(
+        new Greeting(TWO, 7, theirs, List.of(new Contact(THREE, 7, ELSEWHERE)), 0, 0, List.of()));
     assertThat(three.outbound().reportedHost()).isEqualTo(taken ? ELSEWHERE : null);
     assertThat(closed).isEmpty();
 
-    respond(new Greeting(THREE, 7, theirs, List.of(), 0));
+    respond(new Greeting(THREE, 7, theirs, List.of(), 0, 0, List.of()));
     assertThat(three.outbound().reportedHost()).isEqualTo(taken ? HERE : null);
     assertThat(closed).as("the connection to the wrong peer").hasSize(1);
   }
@@ -64,7 +68,7 @@ class LinkWatchTest {
     long begunNanos = System.nanoTime();
     ping();
     if (!certificateTells) {
-      respond(new Greeting(THREE, 7, 0, List.of(), 0));
+      respond(new Greeting(THREE, 7, 0, List.of(), 0, 0, List.of()));
     }
     await("the host is dialed again")
         .until(
@@ -103,7 +107,7 @@ class LinkWatchTest {
     assertThat(two.mayDeliver()).isFalse();
     ping();
     await("no longer new").until(() -> !two.mayDeliver());
-    Greeting greeting = new Greeting(TWO, 7, 0, List.of(), 1);
+    Greeting greeting = new Greeting(TWO, 7, 0, List.of(), 1, 0, List.of());
     long minute = 60_000_000_000L;
     two.outbound().greeted(dialed.get(0), greeting, System.nanoTime() + minute);
     assertThat(two.mayDeliver()).isTrue();

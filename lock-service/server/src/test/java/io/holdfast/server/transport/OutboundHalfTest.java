@@ -17,7 +17,7 @@ class OutboundHalfTest {
   private static final PeerId PEER = new PeerId(2);
   private static final InetAddress HERE = InetAddresses.forString("127.0.0.2");
   private static final InetAddress ELSEWHERE = InetAddresses.forString("127.0.0.3");
-  private static final Greeting GREETING = new Greeting(PEER, 7, 0, List.of(), 0);
+  private static final Greeting GREETING = new Greeting(PEER, 7, 0, List.of(), 0, 0, List.of());
 
   private final PeerLink link =
       new PeerLink(

@@ -16,6 +16,7 @@ class PeerProcessesTest {
   private static final InetAddress NAT = InetAddresses.forString("192.0.2.200");
   private static final long ORIGINAL = 0x1234_0000_0007L;
   private static final long COPY = 8;
+  private static final long STORE = 33;
 
   private Set<InetAddress> stored = Set.of(HOME);
   private final PeerProcesses processes = new PeerProcesses(() -> stored, LinkTiming.DEFAULT);
@@ -25,7 +26,7 @@ class PeerProcessesTest {
     runBoth();
 
     assertThat(send(COPY, AWAY)).isEqualTo(Sender.IGNORED);
-    assertThat(processes.greeted(COPY, AWAY)).isFalse();
+    assertThat(processes.greeted(COPY, STORE, AWAY)).isFalse();
     assertThat(send(ORIGINAL, HOME)).isEqualTo(Sender.NEW);
     assertThat(duplicate()).contains(new Duplicate("stored", "192.0.2.9", true));
   }
@@ -35,7 +36,7 @@ class PeerProcessesTest {
     repeat(
         () -> {
           send(ORIGINAL, NAT);
-          processes.greeted(ORIGINAL, HOME);
+          processes.greeted(ORIGINAL, STORE, HOME);
           send(COPY, HOME);
         });
 
@@ -48,7 +49,7 @@ class PeerProcessesTest {
     runBoth();
     for (long epoch = 100; epoch < 100 + 3 * PeerProcesses.REMEMBERED_MAX; epoch++) {
       assertThat(send(epoch, HOME)).isEqualTo(Sender.NEW);
-      processes.greeted(epoch, HOME);
+      processes.greeted(epoch, STORE, HOME);
     }
     repeat(() -> {});
     assertThat(duplicate()).as("while it is silent").isEmpty();
@@ -69,7 +70,7 @@ class PeerProcessesTest {
     stored = Set.of(AWAY);
     repeat(
         () -> {
-          assertThat(processes.greeted(COPY, AWAY)).isTrue();
+          assertThat(processes.greeted(COPY, STORE, AWAY)).isTrue();
           send(ORIGINAL, HOME);
         });
 
@@ -94,7 +95,7 @@ class PeerProcessesTest {
         assertThat(send(epoch, NAT)).isNotEqualTo(Sender.IGNORED);
         send(epoch - 1, NAT);
       }
-      processes.greeted(epoch, HOME);
+      processes.greeted(epoch, STORE, HOME);
       processes.check();
       assertThat(duplicate()).isEmpty();
     }
@@ -102,7 +103,7 @@ class PeerProcessesTest {
 
   @Test
   void lateFramesFromTheStoredAddressDoNotExcludeAPeerThatHasMoved() {
-    processes.greeted(ORIGINAL, HOME);
+    processes.greeted(ORIGINAL, STORE, HOME);
     repeat(
         () -> {
           send(ORIGINAL, HOME);
@@ -114,7 +115,7 @@ class PeerProcessesTest {
   void framesOfTheFirstFormatAreFromTheProcessThatGreets() {
     repeat(
         () -> {
-          processes.greeted(ORIGINAL, HOME);
+          processes.greeted(ORIGINAL, STORE, HOME);
           send(0x48464C_0A_00000007L, NAT);
         });
 
@@ -124,7 +125,7 @@ class PeerProcessesTest {
   private void runBoth() {
     repeat(
         () -> {
-          processes.greeted(ORIGINAL, HOME);
+          processes.greeted(ORIGINAL, STORE, HOME);
           send(COPY, AWAY);
         });
   }
