@@ -148,7 +148,7 @@ async def perform(request: Message) -> Message:
             number, lock = request["id"], lock_of(request)
             acquiring = start_block(number, lock) if request.get("scoped") else lock.acquire_async()
             lease = leases[number] = await acquiring
-            return {"result": "granted", "token": lease.token, **remaining(lease)}
+            return {"result": "granted", "token": lease.token, "renews": True, **remaining(lease)}
         case "cancel":
             if call := calls.get(request["call"]):
                 call.cancel()

@@ -207,7 +207,7 @@ func use(ctx context.Context, client *holdfast.Client, r request) (answer, error
 		return nil, err
 	}
 	leases.Store(r.ID, lease)
-	reply := answer{"result": "granted", "token": lease.Token(), "remainingMillis": lease.Remaining().Milliseconds()}
+	reply := answer{"result": "granted", "token": lease.Token(), "renews": true, "remainingMillis": lease.Remaining().Milliseconds()}
 	if run, ok := lease.(*holdfast.Lease); ok && r.Every != "" {
 		reply["periodMillis"], reply["attempt"] = run.Period().UnixMilli(), run.Attempt()
 	}

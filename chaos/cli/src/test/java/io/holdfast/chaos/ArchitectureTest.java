@@ -1,7 +1,10 @@
 package io.holdfast.chaos;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -22,6 +25,19 @@ class ArchitectureTest {
   @Test
   void noTwoPackagesDependOnEachOther() {
     slices().matching("io.holdfast.(**)").should().beFreeOfCycles().check(CLASSES);
+  }
+
+  @Test
+  void judgeKnowsTheRecordOfARunButNotItsPages() {
+    String record = ".*\\.(RunRecord(\\$.*)?|RunFolder|RunFact|Untested|TwoHolders)";
+
+    noClasses()
+        .that()
+        .resideInAPackage("io.holdfast.chaos.judge")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("io.holdfast.chaos.report").and(not(nameMatching(record))))
+        .check(CLASSES);
   }
 
   @Test

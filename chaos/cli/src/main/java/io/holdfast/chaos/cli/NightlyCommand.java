@@ -1,6 +1,7 @@
 package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.history.StoredNames;
 import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.report.FailoverTable;
@@ -370,7 +371,7 @@ final class NightlyCommand implements Callable<Integer> {
     boolean isOptional = !overrides.isEmpty() && !names.contains(NightlyGroup.FAILOVER);
     Optional<String> unenforced = unenforcedWhy(attempts);
     if (unenforced.isPresent() && isOptional) {
-      notRun.add(new Fact("check " + FailoverTable.CHECK, unenforced.get()));
+      notRun.add(new Fact("check " + StoredNames.HEALTHY_CLIENTS, unenforced.get()));
     } else if (unenforced.isPresent()) {
       errors.add("Error: " + unenforced.get() + ".");
     }

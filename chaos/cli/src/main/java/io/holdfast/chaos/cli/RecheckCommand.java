@@ -3,6 +3,7 @@ package io.holdfast.chaos.cli;
 import io.holdfast.chaos.judge.Assessment;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.run.HtmlPages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ final class RecheckCommand implements Callable<Integer> {
         throw new CommandLine.ParameterException(spec.commandLine(), path + why);
       }
       try {
-        RunRecord record = Assessment.again(folder);
+        RunRecord record = Assessment.again(folder, new HtmlPages());
         spec.commandLine().getOut().println(Summary.of(record, path));
         exit = RunExit.worse(exit, RunExit.of(record));
       } catch (IOException | RuntimeException broken) {

@@ -407,7 +407,8 @@ public final class DriverServer {
     Hold hold = held.hold();
     holds.put(id, held);
     endpoint(answer, held.answers(), Call.ACQUIRE, hold.lock());
-    out.send(remaining(answer.put("result", "granted").put("token", hold.token()), id));
+    answer.put("result", "granted").put("token", hold.token()).put("renews", hold.renews());
+    out.send(remaining(answer, id));
     if (hold instanceof Notifying notifying) {
       notifying.listen(
           () -> out.send(event("atRisk", id)),

@@ -60,6 +60,11 @@ public interface BlockingLockDriver extends AutoCloseable {
     default long remainingNanos() {
       return Long.MAX_VALUE;
     }
+
+    /** As {@link LockDriver.Hold#renews}. */
+    default boolean renews() {
+      return false;
+    }
   }
 
   /** Connects the clients of one service. Thread-safe. */

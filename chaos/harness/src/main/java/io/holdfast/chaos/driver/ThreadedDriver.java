@@ -135,6 +135,11 @@ final class ThreadedDriver implements LockDriver {
     }
 
     @Override
+    public boolean renews() {
+      return hold.renews();
+    }
+
+    @Override
     public CompletableFuture<Void> release() {
       return submit(
               () -> {

@@ -1,9 +1,8 @@
 package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
-import io.holdfast.chaos.report.Figures;
+import io.holdfast.chaos.history.Figures;
 import io.holdfast.chaos.report.RunFolder;
-import io.holdfast.chaos.report.RunPage;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.checker.history.History;
@@ -20,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Applies every check to a run, and writes its record and its report. */
+/** Applies every check to a run, saves its record, and has it presented. */
 public final class Assessment {
   /** In the order of the report. */
   private static final List<Named> CHECKS =
@@ -47,10 +46,12 @@ public final class Assessment {
 
   private final RunFolder folder;
   private final Subject subject;
+  private final Pages pages;
   private final History history;
   private final Suspensions suspensions;
 
-  private Assessment(RunFolder folder, Subject subject) {
+  private Assessment(RunFolder folder, Subject subject, Pages pages) {
+    this.pages = pages;
     this.folder = folder;
     this.subject = subject;
     this.history = HistoryReader.read(folder.history(), Optional.of(Format.JSON_LINES)).history();
@@ -58,8 +59,8 @@ public final class Assessment {
   }
 
   /** Judges a run that has just ended. */
-  public static RunRecord of(Course course) throws IOException {
-    return of(course, () -> Judge.TIME_LIMIT);
+  public static RunRecord of(Course course, Pages pages) throws IOException {
+    return of(course, pages, () -> Judge.TIME_LIMIT);
   }
 
   /**
@@ -67,9 +68,10 @@ public final class Assessment {
    *
    * @param time asked before each search, which is unknown if it needs longer
    */
-  public static RunRecord of(Course course, Supplier<Duration> time) throws IOException {
+  public static RunRecord of(Course course, Pages pages, Supplier<Duration> time)
+      throws IOException {
     RunFolder folder = new RunFolder(course.settings().folder());
-    Assessment run = new Assessment(folder, Subject.save(course.settings()));
+    Assessment run = new Assessment(folder, Subject.save(course.settings()), pages);
     return run.conclude(course.record(run.history, run.suspensions), time);
   }
 
@@ -78,8 +80,8 @@ public final class Assessment {
    *
    * @throws IOException when the folder holds no run, or one of unknown workloads
    */
-  public static RunRecord again(RunFolder folder) throws IOException {
-    Assessment run = new Assessment(folder, Subject.read(folder));
+  public static RunRecord again(RunFolder folder, Pages pages) throws IOException {
+    Assessment run = new Assessment(folder, Subject.read(folder), pages);
     RunRecord stored = folder.read();
     RunRecord.Outcome was = stored.outcome();
     long gap = new Figures(run.history).gapMillis(was.warmUpMillis(), was.healMillis());
@@ -110,7 +112,7 @@ public final class Assessment {
     Optional<String> doubt = suspensions.doubt(record, judged);
     record = record.concluded(Conclusion.UNKNOWN.word(), List.of(), judged);
     if (record.setup().countingRule()) {
-      Promises promises = new Promises(run, record, doubt.isPresent());
+      Promises promises = new Promises(run, record, doubt.isPresent(), pages);
       record =
           record
               .with(record.outcome(), faults, promises.notTested())
@@ -119,7 +121,7 @@ public final class Assessment {
     lacks.addAll(counting.lacks(faults, record.notTested()));
     record = Verdicts.concluded(record, judged, lacks, doubt);
     RunFolder.writeJson(folder.record(), record);
-    RunPage.write(folder, record, history, descriptions);
+    pages.write(folder, record, history, descriptions);
     return record;
   }
 

@@ -1,14 +1,14 @@
 package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.history.Figures;
+import io.holdfast.chaos.history.StoredNames;
 import io.holdfast.chaos.hold.HoldEvidence;
 import io.holdfast.chaos.hold.HoldKind;
-import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Exposure;
 import io.holdfast.chaos.report.RunRecord.Fault;
-import io.holdfast.chaos.report.ShapeCounts;
 import io.holdfast.chaos.report.Untested;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.checker.history.History;
@@ -122,7 +122,7 @@ public final class Counting {
 
   /** Such a fault meets no contended hold, so it does not stand in for others of its kind. */
   public static boolean isScenes(Fault fault) {
-    return ShapeCounts.SCENES.equals(fault.shape());
+    return StoredNames.SCENES.equals(fault.shape());
   }
 
   /** Why a hold ended during its fault. */

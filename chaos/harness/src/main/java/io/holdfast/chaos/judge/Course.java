@@ -2,8 +2,8 @@ package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.history.Figures;
 import io.holdfast.chaos.plan.RunSettings;
-import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Fault;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether one more fault at the leader would let a kind count that has tested nothing so
- * far. The schedule is random, so its faults may all be brief, or all hit followers.
+ * Decides whether one more fault would let a kind count that has tested nothing so far. The
+ * schedule is random, so its faults may all be brief, or all hit followers.
  */
 public final class Extensions {
   /** The longest such fault. A supervisor's watchdog may end a server that is paused for longer. */

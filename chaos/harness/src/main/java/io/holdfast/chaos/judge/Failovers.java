@@ -1,12 +1,12 @@
 package io.holdfast.chaos.judge;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.chaos.history.StoredNames;
 import io.holdfast.chaos.judge.HealthyLog.Lease;
 import io.holdfast.chaos.judge.HealthyLog.PeerFault;
 import io.holdfast.chaos.judge.HealthyLog.Terms;
 import io.holdfast.chaos.judge.HealthyLog.Try;
 import io.holdfast.chaos.nemesis.OnePeer;
-import io.holdfast.chaos.report.FailoverTable;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Failover;
@@ -74,7 +74,7 @@ final class Failovers {
     Failovers all = new Failovers(run.record(), log, samples(run.folder()), run.suspensions());
     Judged verdict =
         Check.verdict(
-            FailoverTable.CHECK, RULE, all.promisedLeases, HealthyLog.FILE, all.violations);
+            StoredNames.HEALTHY_CLIENTS, RULE, all.promisedLeases, HealthyLog.FILE, all.violations);
     List<Judged> verdicts = all.promisedLeases == 0 ? List.of() : List.of(verdict);
     return new Check.Result(verdicts, List.of(), it -> it.withFailovers(List.copyOf(all.counts)));
   }
@@ -230,7 +230,7 @@ final class Failovers {
   private static Finding violation(Lease lease, Fault fault) {
     long lostMillis = lease.held().toMillis();
     return new Finding(
-        FailoverTable.CHECK + ": " + RULE,
+        StoredNames.HEALTHY_CLIENTS + ": " + RULE,
         Math.min(lostMillis, fault.startMillis()),
         lostMillis,
         null,

@@ -1,8 +1,8 @@
 package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.history.StoredNames;
 import io.holdfast.chaos.judge.ConnectedHolds.Hold;
-import io.holdfast.chaos.report.PromiseTable;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.chaos.workload.Caller;
@@ -77,7 +77,7 @@ final class HolderOverlaps {
     List<String> sentences = new ArrayList<>(wrong.stream().map(Finding::text).toList());
     sentences.add(summary());
     return Check.verdict(
-        PromiseTable.CONNECTIONS, RULE, holds.size(), "history.jsonl", wrong, sentences);
+        StoredNames.LOST_CONNECTIONS, RULE, holds.size(), "history.jsonl", wrong, sentences);
   }
 
   private String summary() {
@@ -99,7 +99,7 @@ final class HolderOverlaps {
             ? "noticed its loss only then"
             : "never noticed its loss, and relied on the lock until the harness ended its hold";
     return new Finding(
-        PromiseTable.CONNECTIONS + ": " + RULE,
+        StoredNames.LOST_CONNECTIONS + ": " + RULE,
         grant.returnedNanos() / NANOS_PER_MILLI,
         atMillis,
         null,

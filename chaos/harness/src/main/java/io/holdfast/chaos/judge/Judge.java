@@ -9,7 +9,6 @@ import io.holdfast.chaos.hold.HoldKind;
 import io.holdfast.chaos.hold.HoldTrials;
 import io.holdfast.chaos.hold.SceneEvidence;
 import io.holdfast.chaos.hold.Scenes;
-import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord.Fault;
@@ -36,6 +35,7 @@ import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
+import io.holdfast.pages.Html;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -312,9 +312,14 @@ final class Judge {
       if (skipped > 0) {
         sentences.add(
             Judged.NOT_CHECKED
-                + "%s of %s, because the check stops at a violation. To check all, run in the run's directory: %s check --all-keys --model %s %s"
+                + "%s more lock%s of %s, because the check stops at a violation. To check all, run in the run's directory: %s check --all-keys --model %s %s"
                     .formatted(
-                        Captions.count(skipped, "more lock"), name, launcher, reading, file));
+                        Html.count(skipped),
+                        skipped == 1 ? "" : "s",
+                        name,
+                        launcher,
+                        reading,
+                        file));
       }
       Judged judged =
           new Judged(
@@ -383,7 +388,12 @@ final class Judge {
         sentences.addAll(why.sentences());
       } else if (partition.evidence() instanceof Evidence.Undecided undecided
           && undecided.cause() != Evidence.Cause.STOPPED) {
-        sentences.add(partition.key() + ": " + undecided.explanation());
+        String why =
+            undecided.cause() == Evidence.Cause.TIME
+                ? "The search ran out of time; 'holdfast chaos check' repeats it with %d min."
+                    .formatted(TIME_LIMIT.toMinutes())
+                : undecided.explanation();
+        sentences.add(partition.key() + ": " + why);
       }
     }
     return sentences.subList(0, Math.min(SENTENCES_MAX, sentences.size()));

@@ -1,8 +1,8 @@
 package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.history.StoredNames;
 import io.holdfast.chaos.hold.HoldKind;
-import io.holdfast.chaos.report.PromiseTable;
 import io.holdfast.checker.verdict.Violation;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -100,7 +100,7 @@ enum Promise {
   static Promise brokenIn(String workload) {
     return switch (workload) {
       case FIFO -> FAIRNESS;
-      case PromiseTable.CONNECTIONS -> CONNECTIONS;
+      case StoredNames.LOST_CONNECTIONS -> CONNECTIONS;
       case "session-expiry", "former-holders", StuckLocks.NAME -> LEASES;
       case ONCE_PER_PERIOD -> PERIODS;
       default -> OTHER;

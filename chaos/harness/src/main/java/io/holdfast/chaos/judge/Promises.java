@@ -3,7 +3,6 @@ package io.holdfast.chaos.judge;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.judge.Trials.Trial;
-import io.holdfast.chaos.report.RunPage;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Cell;
 import io.holdfast.chaos.report.RunRecord.Fault;
@@ -36,11 +35,13 @@ final class Promises {
   private final Reactions reactions;
   private final UncheckedCalls unchecked;
   private final boolean isExcused;
+  private final Pages pages;
   private final List<Breach> breaches = new ArrayList<>();
 
   private record Breach(Set<Promise> promises, Finding finding, String title, String file) {}
 
-  Promises(Check.StoredRun stored, RunRecord run, boolean isExcused) {
+  Promises(Check.StoredRun stored, RunRecord run, boolean isExcused, Pages pages) {
+    this.pages = pages;
     this.run = run;
     this.isExcused = isExcused;
     this.unchecked = stored.judge().unchecked();
@@ -133,7 +134,7 @@ final class Promises {
       return new Cell(promise, fault, Cell.NOT_TESTED, why, null, longestMillis(fault));
     }
     String why = breach.title() + when(breach.finding(), fault);
-    String link = RunPage.linkTo(run, breach.finding()).orElse(breach.file());
+    String link = pages.linkTo(run, breach.finding()).orElse(breach.file());
     return new Cell(promise, fault, Cell.BROKEN, why, link, longestMillis(fault));
   }
 

@@ -1,12 +1,12 @@
 package io.holdfast.chaos.judge;
 
+import io.holdfast.chaos.history.StoredNames;
 import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.plan.Outlasting;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Detection;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.report.RunRecord.LeaderChange;
-import io.holdfast.chaos.report.ShapeCounts;
 import io.holdfast.checker.history.Mark;
 import io.holdfast.pages.Html;
 import java.util.ArrayList;
@@ -112,7 +112,7 @@ final class Reactions {
   private Stream<Long> failoversMillis(Fault fault) {
     // The second fault of such a pair may meet the election that the first has caused.
     if (Shape.SAME_PEER.title().equals(fault.shape())
-        || ShapeCounts.OTHER_PEER.equals(fault.shape())) {
+        || StoredNames.OTHER_PEER.equals(fault.shape())) {
       return Stream.empty();
     }
     return injections(fault).stream()

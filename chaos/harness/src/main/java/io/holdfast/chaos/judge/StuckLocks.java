@@ -2,9 +2,9 @@ package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.Expiry;
+import io.holdfast.chaos.history.Figures;
 import io.holdfast.chaos.history.LockMark;
 import io.holdfast.chaos.judge.Vacancy.Request;
-import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.report.RunRecord.Finding;

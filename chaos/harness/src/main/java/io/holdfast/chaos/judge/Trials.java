@@ -1,10 +1,10 @@
 package io.holdfast.chaos.judge;
 
+import io.holdfast.chaos.history.Figures;
 import io.holdfast.chaos.hold.FaultHolds;
 import io.holdfast.chaos.hold.HoldEvidence;
 import io.holdfast.chaos.hold.HoldEvidence.Fate;
 import io.holdfast.chaos.hold.HoldKind;
-import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Exposure;
 import io.holdfast.chaos.report.RunRecord.Fault;

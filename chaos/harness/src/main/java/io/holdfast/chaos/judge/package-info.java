@@ -1,4 +1,7 @@
-/** Judges a stored run. {@link Assessment} has the list of checks. */
+/**
+ * Judges a stored run. {@link Assessment} has the list of checks. Of the package {@code report}, it
+ * knows only the record; the caller supplies the {@link Pages}.
+ */
 @NullMarked
 package io.holdfast.chaos.judge;
 

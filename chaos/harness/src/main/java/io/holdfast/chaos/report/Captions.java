@@ -1,5 +1,6 @@
 package io.holdfast.chaos.report;
 
+import io.holdfast.chaos.history.StoredNames;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -77,7 +78,7 @@ public final class Captions {
   static Optional<String> untestedWhy(RunRecord record, RunRecord.Fault fault) {
     return Untested.FAULT
         .why(fault.nemesis(), record.notTested())
-        .filter(why -> !ShapeCounts.SCENES.equals(fault.shape()));
+        .filter(why -> !StoredNames.SCENES.equals(fault.shape()));
   }
 
   static String started(RunRecord record) {

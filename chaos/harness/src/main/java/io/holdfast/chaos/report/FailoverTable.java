@@ -1,5 +1,6 @@
 package io.holdfast.chaos.report;
 
+import io.holdfast.chaos.history.StoredNames;
 import io.holdfast.chaos.report.RunRecord.Failover;
 import io.holdfast.pages.Html;
 import io.holdfast.pages.Html.Column;
@@ -13,14 +14,12 @@ import java.util.stream.Collectors;
 
 /** The leases and tries of healthy clients under the faults of a single peer. */
 public final class FailoverTable {
-  /** The name of the check that one failed peer costs a healthy client no lease. */
-  public static final String CHECK = "healthy-clients";
-
   private FailoverTable() {}
 
   /** Whether the run held a lease under the system's promise, so that its loss was a violation. */
   public static boolean isEnforced(RunRecord record) {
-    return record.judged().stream().anyMatch(it -> it.workload().equals(CHECK));
+    return record.judged().stream()
+        .anyMatch(it -> it.workload().equals(StoredNames.HEALTHY_CLIENTS));
   }
 
   /** Why a run did not enforce the promise. */
@@ -38,7 +37,7 @@ public final class FailoverTable {
     int covered =
         enforcing.stream()
             .flatMap(it -> it.judged().stream())
-            .filter(it -> it.workload().equals(CHECK))
+            .filter(it -> it.workload().equals(StoredNames.HEALTHY_CLIENTS))
             .mapToInt(RunRecord.Judged::operations)
             .sum();
     int violations = sum(all, Failover::violations);

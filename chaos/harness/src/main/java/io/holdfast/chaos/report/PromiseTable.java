@@ -1,5 +1,6 @@
 package io.holdfast.chaos.report;
 
+import io.holdfast.chaos.history.StoredNames;
 import io.holdfast.chaos.report.IndexPage.Entry;
 import io.holdfast.chaos.report.RunRecord.Cell;
 import io.holdfast.pages.Html;
@@ -21,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Presents the table of promises by faults. */
 public final class PromiseTable {
-  /** The check of locks that are tied to connections. Its last sentence is a summary. */
-  public static final String CONNECTIONS = "lost-connections";
-
   /** The page of a run, in its folder. */
   static final String PAGE = "report.html";
 
@@ -83,7 +81,7 @@ public final class PromiseTable {
 
   private static Optional<String> losses(RunRecord record) {
     return record.judged().stream()
-        .filter(it -> it.workload().equals(CONNECTIONS))
+        .filter(it -> it.workload().equals(StoredNames.LOST_CONNECTIONS))
         .flatMap(it -> it.sentences().stream())
         .reduce((earlier, last) -> last);
   }

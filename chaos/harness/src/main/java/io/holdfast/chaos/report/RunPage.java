@@ -1,6 +1,7 @@
 package io.holdfast.chaos.report;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.history.Figures;
 import io.holdfast.chaos.report.RunRecord.Call;
 import io.holdfast.chaos.report.RunRecord.Event;
 import io.holdfast.chaos.report.RunRecord.Fault;

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.report;
 
+import io.holdfast.chaos.history.StoredNames;
 import io.holdfast.chaos.nemesis.Shape;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,15 +9,6 @@ import java.util.stream.Stream;
 
 /** Says which shapes the faults of a run had. */
 public final class ShapeCounts {
-  /** The recorded shape of a pair's first fault. Only the second completes the pair. */
-  public static final String FIRST_OF_PAIR = "first-of-pair";
-
-  /** The recorded shape of a fault that was to hit the new leader, when none was known. */
-  public static final String OTHER_PEER = "other-peer";
-
-  /** The recorded shape of a series of faults without other traffic than that of their scenes. */
-  public static final String SCENES = "scenes";
-
   /** Name of the fact that shows the shapes that the user selected; absent for the default. */
   public static final String SELECTED = "Selected shapes";
 
@@ -43,9 +35,9 @@ public final class ShapeCounts {
         missed.add(shape.title());
       }
     }
-    long unaimed = count(record, OTHER_PEER);
+    long unaimed = count(record, StoredNames.OTHER_PEER);
     if (unaimed > 0) {
-      met.add(unaimed + " " + OTHER_PEER + " (no new leader was known)");
+      met.add(unaimed + " " + StoredNames.OTHER_PEER + " (no new leader was known)");
     }
     return Optional.of(
         "shapes met: "

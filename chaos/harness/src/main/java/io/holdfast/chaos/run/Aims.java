@@ -2,13 +2,13 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.PeerStatus;
+import io.holdfast.chaos.history.StoredNames;
 import io.holdfast.chaos.nemesis.Aim;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Targets;
 import io.holdfast.chaos.plan.FaultPlan.Planned;
 import io.holdfast.chaos.plan.ShapedPlan;
-import io.holdfast.chaos.report.ShapeCounts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -90,9 +90,9 @@ final class Aims {
   static String shapeOf(Planned planned, Optional<Aim> aim, boolean isSecond) {
     Shape shape = Objects.requireNonNullElse(planned.shape(), Shape.SPACED);
     if (shape.isPair() && !isSecond) {
-      return ShapeCounts.FIRST_OF_PAIR;
+      return StoredNames.FIRST_OF_PAIR;
     }
     boolean missed = shape == Shape.NEW_LEADER && aim.filter(it -> it.leader() > 0).isEmpty();
-    return missed ? ShapeCounts.OTHER_PEER : shape.title();
+    return missed ? StoredNames.OTHER_PEER : shape.title();
   }
 }

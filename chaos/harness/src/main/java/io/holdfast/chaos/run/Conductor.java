@@ -67,7 +67,7 @@ public record Conductor(
       Files.deleteIfExists(work);
     }
     progress.say("checking the history");
-    return Assessment.of(ended.course(), ended.checkingTime());
+    return Assessment.of(ended.course(), new HtmlPages(), ended.checkingTime());
   }
 
   private record Ended(Course course, Supplier<Duration> checkingTime) {}

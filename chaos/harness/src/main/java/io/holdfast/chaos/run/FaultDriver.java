@@ -64,7 +64,7 @@ final class FaultDriver implements AutoCloseable {
   private ToLongFunction<Planned> rounds = planned -> 0;
   private boolean awaitsOverdueLocks;
   private long limitMillis = Long.MAX_VALUE;
-  private RunBudget budget = RunBudget.UNLIMITED;
+  private Deadline deadline = new Deadline(RunBudget.UNLIMITED, () -> 0);
   private int laneCount;
   private Supplier<Optional<Scene>> scenes = Optional::empty;
   private Optional<Rejoining> rejoining = Optional.empty();
@@ -146,8 +146,8 @@ final class FaultDriver implements AutoCloseable {
   /**
    * Leaves out the faults of a drawn plan for which it has no time. Call it before {@link #start}.
    */
-  void keepTo(RunBudget runBudget) {
-    budget = runBudget;
+  void keepTo(Deadline runDeadline) {
+    deadline = runDeadline;
   }
 
   /**
@@ -172,11 +172,19 @@ final class FaultDriver implements AutoCloseable {
     return stage.nowMillis().getAsLong() > millis;
   }
 
-  /** The first fault of a kind may extend the run, and a replay leaves out none. */
+  /** Whether the verdict needs the series, so that it may extend the run. */
+  private static boolean isNeeded(List<Planned> series, Shared shared) {
+    return series.stream().anyMatch(it -> it.outlasts() || !shared.begun().contains(it.nemesis()));
+  }
+
+  /** Any other series must have the time to end. A replay leaves out none. */
   private BooleanSupplier deadlineOf(List<Planned> series, Shared shared) {
-    boolean isNeeded =
-        series.stream().anyMatch(it -> it.outlasts() || !shared.begun().contains(it.nemesis()));
-    long endMillis = isNeeded ? budget.extensionsEndMillis() : budget.faultsEndMillis();
+    RunBudget budget = deadline.budget();
+    long lastsMillis = series.get(series.size() - 1).endMillis() - series.get(0).atMillis();
+    long endMillis =
+        isNeeded(series, shared)
+            ? budget.extensionsEndMillis()
+            : budget.faultsEndMillis() - lastsMillis;
     return () -> shared.drawn() && isPast(endMillis);
   }
 
@@ -208,11 +216,15 @@ final class FaultDriver implements AutoCloseable {
     }
   }
 
-  /** Starts one more fault, at the leader. Call it when the lanes are {@linkplain #isDone done}. */
+  /**
+   * Starts one more fault, at the leader if it can be aimed. Call it when the lanes are {@linkplain
+   * #isDone done}.
+   */
   Planned extend(Nemesis nemesis, long lastsMillis, long seed) {
     long at = scheduleMillis();
+    Shape shape = nemesis.takesShapes() ? Shape.LONG : Shape.SPACED;
     Planned planned =
-        new Planned(nemesis.name(), at, lastsMillis, seed + at, 0, Shape.LONG, false, false, true);
+        new Planned(nemesis.name(), at, lastsMillis, seed + at, 0, shape, false, false, true);
     Shared shared =
         new Shared(
             Map.of(nemesis.name(), nemesis),
@@ -263,7 +275,7 @@ final class FaultDriver implements AutoCloseable {
         while (!stage.halted().get()
             && !isTooLate(planned, isOutOfTime)
             && !((planned.outlasts() && !omitted.isEmpty())
-                || (shared.drawn() && isPast(budget.faultsEndMillis())))
+                || (shared.drawn() && isPast(deadline.budget().faultsEndMillis())))
             && scheduleMillis() < planned.atMillis()) {
           TimeUnit.MILLISECONDS.sleep(Math.min(POLL_MILLIS, planned.atMillis() - scheduleMillis()));
         }
@@ -277,15 +289,21 @@ final class FaultDriver implements AutoCloseable {
           omitted.addAll(series);
           continue;
         }
+        boolean isNeeded = isNeeded(series, shared);
         boolean first = shared.begun().add(planned.nemesis());
         boolean missed = scheduleMillis() > planned.atMillis() + planned.lastsMillis();
         if (missed && !first && !planned.outlasts() && shared.drawn() && shared.overlapping()) {
           // Catching up would leave the peers no time to recover.
           dropped.addAndGet(series.size());
+        } else if (isNeeded) {
+          deadline.extendFor(
+              () -> {
+                awaitRejoining(planned);
+                runSeries(series, shared, isOutOfTime);
+                awaitRejoining(planned);
+              });
         } else {
-          awaitRejoining(planned);
           runSeries(series, shared, isOutOfTime);
-          awaitRejoining(planned);
         }
       }
     } catch (InterruptedException stoppedEarly) {
@@ -300,7 +318,9 @@ final class FaultDriver implements AutoCloseable {
     if (series.get(0).shape() != null && !shared.overlapping()) {
       stage.gate().awaitRecovery(() -> stage.halted().get() || isOutOfTime.getAsBoolean());
       if (awaitsOverdueLocks) {
-        stage.gate().awaitLocks(() -> stage.halted().get() || isPast(budget.locksEndMillis()));
+        stage
+            .gate()
+            .awaitLocks(() -> stage.halted().get() || isPast(deadline.budget().locksEndMillis()));
       }
     }
     if (isTooLate(series.get(0), isOutOfTime)) {

@@ -9,13 +9,13 @@ import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockDriver.Hold;
 import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.history.Outcomes;
+import io.holdfast.chaos.history.StoredNames;
 import io.holdfast.chaos.judge.HealthyLog;
 import io.holdfast.chaos.judge.HealthyLog.Lease;
 import io.holdfast.chaos.judge.HealthyLog.PeerFault;
 import io.holdfast.chaos.judge.HealthyLog.Terms;
 import io.holdfast.chaos.judge.HealthyLog.Try;
 import io.holdfast.chaos.judge.Span;
-import io.holdfast.chaos.report.FailoverTable;
 import io.holdfast.chaos.system.SystemUnderTest.FailoverPromise;
 import io.holdfast.chaos.workload.Environment;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * a default fault does not outlast a much longer one. For the workloads' loop.
  */
 final class HealthyClients {
-  static final String NAME = FailoverTable.CHECK;
+  static final String NAME = StoredNames.HEALTHY_CLIENTS;
 
   private static final long TICK_MILLIS = 50;
   private static final long STALL_MILLIS_MIN = 100;

@@ -49,15 +49,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The phases of a run on a cluster that has started. For one thread. */
 final class Phases {
-  private static final long WARM_UP_MILLIS_MAX = 60_000;
-  private static final long WARM_UP_NOTICE_MILLIS = 10_000;
   private static final long RECOVERY_MILLIS_MIN = 120_000;
   private static final long SETTLE_MILLIS = 3_000;
 
@@ -89,10 +85,8 @@ final class Phases {
   private boolean hasTrials;
   private volatile boolean hasEnded;
 
-  /** When the run gives up, and what it is waiting for now. */
-  private volatile long endMillis = Long.MAX_VALUE;
-
-  private volatile Supplier<String> awaited = () -> "the recovery from its faults";
+  /** Unlimited until the first grant, which has a timeout of its own. */
+  private Deadline deadline = new Deadline(RunBudget.UNLIMITED, () -> 0);
 
   Phases(
       RunSettings settings,
@@ -139,11 +133,13 @@ final class Phases {
     DigestWatch digests = new DigestWatch(cluster, this::calm, this::conflict);
     try (watch;
         digests) {
-      warmUp();
+      WarmUp warmUp = new WarmUp(clock, this::giveUp);
+      warmUp.await();
+      at(WarmUp.MILLIS_MAX, warmUp::stopIfNeverGranted);
       Draft draft = plan(nemeses);
-      RunBudget budget = announceBudget(draft.plan());
+      setDeadline(draft.plan());
       startObservers(draft.plan(), sampler);
-      injectFaults(draft, budget, sampler);
+      injectFaults(draft, sampler);
       heal();
       lookForPeerTraffic();
       drain();
@@ -159,39 +155,10 @@ final class Phases {
 
   private void startClients() throws InterruptedException {
     if (settings.driver() instanceof ClientProcesses clients) {
-      var unused = clients.breach().thenAccept(how -> stop(how, Optional.empty()));
+      var unused = clients.breach().thenAccept(this::giveUp);
     }
     recovery.exits().follow(cluster, recovery::demand);
     driver.watch(workloads.start(), environment.capabilities().contains(Capability.LEASES));
-  }
-
-  private void warmUp() throws InterruptedException {
-    recorder.mark("harness", "phase", "warm-up");
-    BooleanSupplier isOver =
-        () -> recorder.lastTrafficMillis() >= 0 || clock.nowMillis() >= WARM_UP_MILLIS_MAX;
-    clock.waitFor(
-        () ->
-            isOver.getAsBoolean()
-                || (clock.nowMillis() >= WARM_UP_NOTICE_MILLIS && !recorder.failures().isEmpty()));
-    if (recorder.lastTrafficMillis() < 0 && recorder.usesLocks()) {
-      clock.say(withoutGrant(recorder.failures()));
-    }
-    clock.waitFor(isOver);
-    stopIfNeverGranted();
-    clock.endIfStopped();
-    // A read may have ended the warm-up.
-    at(WARM_UP_MILLIS_MAX, this::stopIfNeverGranted);
-    String what = recorder.lastTrafficMillis() < 0 ? "no grant yet" : "first grant";
-    clock.say(what + "; the time limit starts");
-    recorder.mark("harness", "phase", "faults");
-  }
-
-  private void stopIfNeverGranted() {
-    if (clock.nowMillis() >= WARM_UP_MILLIS_MAX
-        && recorder.usesLocks()
-        && recorder.counts().lastGrantNanos() == 0) {
-      stop(neverGranted(recorder.failures()), Optional.empty());
-    }
   }
 
   /** Runs a task at this time of the run's clock, unless the phases have ended. */
@@ -205,25 +172,8 @@ final class Phases {
         });
   }
 
-  /** Usually the driver is at fault, and the run would take a minute to say so. */
-  static String withoutGrant(List<Recorder.Failed> failures) {
-    return "no lock was granted so far; " + cause(failures);
-  }
-
-  static String neverGranted(List<Recorder.Failed> failures) {
-    return "no lock was granted in %d s; %s".formatted(WARM_UP_MILLIS_MAX / 1_000, cause(failures));
-  }
-
-  private static String cause(List<Recorder.Failed> failures) {
-    return failures.stream()
-        .filter(it -> !it.message().isEmpty())
-        .findFirst()
-        .map(it -> "calls ended with " + it.error() + ": " + it.message())
-        .orElse("no call gave a reason, so check what the driver returns for a free lock");
-  }
-
   /** Follows the first grant, because the waits depend on the leases that the service grants. */
-  private RunBudget announceBudget(FaultPlan plan) {
+  private void setDeadline(FaultPlan plan) {
     RunBudget budget =
         RunBudget.of(
             plan,
@@ -232,27 +182,21 @@ final class Phases {
             workloads.leaseDeadline(),
             outlastingMillis());
     clock.say(budget.notice());
-    at(budget.longestMillis(), () -> clock.say(budget.warning()));
-    return budget;
+    deadline = new Deadline(budget, clock::nowMillis);
+    giveUpAt(deadline);
   }
 
   private long outlastingMillis() {
     return Outlasting.millis(settings).orElse(0L);
   }
 
-  /** Stops the run at this time, which leaves it unknown unless it has proved a violation. */
-  private void giveUpAt(long millis) {
-    endMillis = millis;
-    at(
-        millis,
-        () -> {
-          if (endMillis == millis) {
-            stop(
-                "the run gave up waiting for %s, 5 min after its time limit; if the service is only slow, state how late it frees a lock as 'freesAfter' and raise --time-limit"
-                    .formatted(awaited.get()),
-                Optional.empty());
-          }
-        });
+  /** That ends a fault in progress, and leaves the run unknown unless it proved a violation. */
+  private void giveUpAt(Deadline end) {
+    if (clock.nowMillis() >= end.endMillis()) {
+      giveUp(end.giveUpWhy());
+    } else {
+      at(end.endMillis(), () -> giveUpAt(end));
+    }
   }
 
   /** Follows the warm-up, because some peers talk to each other only when they have clients. */
@@ -301,8 +245,7 @@ final class Phases {
     }
   }
 
-  private void injectFaults(Draft draft, RunBudget budget, Sampler sampler)
-      throws IOException, InterruptedException {
+  private void injectFaults(Draft draft, Sampler sampler) throws IOException, InterruptedException {
     FaultPlan plan = draft.plan().withTraffic();
     boolean outlasts = outlastingMillis() > 0 && plan.faults().stream().anyMatch(Planned::outlasts);
     if (hasLocks() && settings.driver().staysAtOnePeer() && outlasts) {
@@ -316,11 +259,11 @@ final class Phases {
     List<Planned> kept = new ArrayList<>(draft.plan().faults());
     try (driver) {
       driver.limit(draft, began + limit - quiet);
-      driver.keepTo(budget);
+      driver.keepTo(deadline);
       driver.start(plan, usable, schedule instanceof Schedule.Drawn);
       awaitFaults();
       if (schedule instanceof Schedule.Drawn) {
-        kept.addAll(extend(sampler));
+        kept.addAll(extend(plan, sampler));
       }
     }
     if (kept.removeAll(driver.omitted())) {
@@ -328,17 +271,17 @@ final class Phases {
       clock.progress().say("the time limit leaves out " + omitted);
     }
     RunFolder.writeJson(folder.schedule(), new FaultPlan(kept));
+    deadline.awaits(() -> "the recovery from its faults");
     if (outlasts) {
       // A cluster that has given up a peer may take minutes to merge, which is part of that fault.
-      clock.waitFor(recovery::isRecovered);
+      deadline.extendFor(() -> clock.waitFor(recovery::isRecovered));
     }
-    giveUpAt(budget.endMillis(clock.nowMillis()));
     driver.stage().gate().awaitSettled(clock.stop()::isDone);
     clock.endIfStopped();
     // However slow the last fault and its recovery, the workloads get their time after it.
     long from = plan.faults().isEmpty() ? began : clock.nowMillis();
     long until = from + limit - ShapedPlan.plannedFor(quiet) - plan.endMillis();
-    clock.waitUntil(Math.min(until, budget.faultsEndMillis()));
+    clock.waitUntil(Math.min(until, deadline.budget().faultsEndMillis()));
   }
 
   private void awaitFaults() throws InterruptedException {
@@ -348,15 +291,21 @@ final class Phases {
   }
 
   /** Injects one more fault of each kind that has tested nothing so far, and returns them. */
-  private List<Planned> extend(Sampler sampler) throws InterruptedException {
+  private List<Planned> extend(FaultPlan plan, Sampler sampler) throws InterruptedException {
     List<Planned> added = new ArrayList<>();
     for (Nemesis nemesis : usable) {
       Optional<Long> lasts =
           Extensions.lastsMillis(
               nemesis.name(), driver.made(), sampler.changes(), detection(), hasLocks());
-      if (lasts.isPresent() && nemesis.takesShapes() && !driver.stage().halted().get()) {
+      if (lasts.isPresent() && !driver.stage().halted().get()) {
         clock.say("extending the run, because no " + nemesis.name() + " is sure to count yet");
-        added.add(driver.extend(nemesis, lasts.get(), settings.seed()));
+        // A fault without shapes is made for the length that a schedule gives it.
+        long millis =
+            plan.faults().stream()
+                .filter(it -> !nemesis.takesShapes() && it.nemesis().equals(nemesis.name()))
+                .mapToLong(Planned::lastsMillis)
+                .reduce(lasts.get(), Math::max);
+        added.add(driver.extend(nemesis, millis, settings.seed()));
         awaitFaults();
       }
     }
@@ -400,19 +349,16 @@ final class Phases {
                 hasTrials
                     ? CompletableFuture.allOf(holds.finish(), trials.finish())
                     : holds.finish());
-    awaited = () -> "the final reads of " + String.join(", ", workloads.unfinished());
-    workloads.finish(endMillis);
-    awaited = () -> "its contended holds to end";
+    deadline.awaits(() -> "the final reads of " + String.join(", ", workloads.unfinished()));
+    workloads.finish(deadline.endMillis());
+    deadline.awaits(() -> "its contended holds to end");
     clock.await(() -> ownHolds);
     trials.unprovenWhy().filter(why -> hasTrials).map(RunFact.UNPROVEN::of).ifPresent(facts::add);
   }
 
   private void playScenes(FaultPlan plan) throws InterruptedException {
-    awaited = () -> "its scenes and the recovery from them";
-    long addedMillis = RunBudget.scenesMillis(plan, outlastingMillis());
-    if (addedMillis > 0) {
-      giveUpAt(endMillis + addedMillis);
-    }
+    deadline.awaits(() -> "its scenes and the recovery from them");
+    deadline.extendForScenes();
     int before = driver.made().size();
     scenes.finish(plan.scenes(), usable);
     cluster.lookForExits();
@@ -481,7 +427,7 @@ final class Phases {
 
   /** How long the checker may search from now on. */
   Duration checkingTime() {
-    return RunBudget.checkingTime(endMillis - clock.nowMillis(), settings.timeLimit());
+    return deadline.checkingTime();
   }
 
   private RunRecord.Detection detection() {
@@ -530,6 +476,10 @@ final class Phases {
         Files.writeString(target.resolve("metrics.txt"), page.get(), StandardCharsets.UTF_8);
       }
     }
+  }
+
+  private void giveUp(String why) {
+    stop(why, Optional.empty());
   }
 
   private void stop(String how, Optional<RunRecord.Finding> violation) {

@@ -19,16 +19,18 @@ import java.util.stream.Collectors;
  * @param locksEndMillis until when a fault waits for overdue locks
  * @param faultsEndMillis until when any fault may begin
  * @param endMillis when a run without extensions gives up
- * @param extensionsMillis the most that extensions may add
+ * @param extensionsMillis the most that such faults may add
+ * @param scenesMillis what the scenes add if each must outlast the failure detection
  */
 record RunBudget(
     long beganMillis,
     long locksEndMillis,
     long faultsEndMillis,
     long endMillis,
-    long extensionsMillis) {
+    long extensionsMillis,
+    long scenesMillis) {
   static final RunBudget UNLIMITED =
-      new RunBudget(0, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 0);
+      new RunBudget(0, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 0, 0);
 
   private static final long MINUTE_MILLIS = 60_000;
   private static final long OVERTIME_MILLIS = 5 * MINUTE_MILLIS;
@@ -36,10 +38,8 @@ record RunBudget(
   /** For collecting the peers' files, and checking the history. */
   private static final long REPORT_MILLIS = 30_000;
 
-  private static final long SEARCH_MILLIS_MIN = 10_000;
-
-  /** A longer run has a longer history. */
-  private static final int LIMITS_PER_SEARCH = 20;
+  /** The part of that which follows the last search. */
+  private static final long PAGES_MILLIS = 5_000;
 
   /** For the last recovery and for closing the clients. */
   private static final long ENDING_MILLIS = 90_000;
@@ -65,7 +65,8 @@ record RunBudget(
         locksEnd,
         faultsEnd,
         end,
-        extensionsMillis(plan) + scenesMillis(plan, outlastingMillis));
+        extensionsMillis(plan),
+        scenesMillis(plan, outlastingMillis));
   }
 
   /** One fault of each kind, and those that outlast the failure detection. */
@@ -87,20 +88,20 @@ record RunBudget(
             .sum();
   }
 
-  /** What the scenes add if each must outlast the failure detection, with the recovery. */
-  static long scenesMillis(FaultPlan plan, long outlastingMillis) {
+  /** With the recovery from them. */
+  private static long scenesMillis(FaultPlan plan, long outlastingMillis) {
     long millis = outlastingMillis * SceneDirector.TRIES_MAX * plan.scenes().size();
     return millis == 0 ? 0 : millis + Rejoining.WAIT_MILLIS_MAX;
   }
 
   /**
-   * The time for the next search of the checker: what is left, but enough for an ordinary history.
+   * The time for the next search of the checker: most of what is left, so that one which cannot end
+   * leaves the others the time to find a violation.
    *
    * @param leftMillis until the run gives up
    */
-  static Duration checkingTime(long leftMillis, Duration limit) {
-    long leastMillis = Math.max(SEARCH_MILLIS_MIN, limit.toMillis() / LIMITS_PER_SEARCH);
-    return Duration.ofMillis(Math.max(leftMillis, leastMillis));
+  static Duration checkingTime(long leftMillis) {
+    return Duration.ofMillis(Math.max(0, leftMillis + REPORT_MILLIS - PAGES_MILLIS) * 3 / 4);
   }
 
   /** Until when a fault may begin that the run needs for a verdict. */
@@ -108,14 +109,9 @@ record RunBudget(
     return faultsEndMillis + extensionsMillis;
   }
 
-  /** When the run gives up, if its faults ended at this time. */
-  long endMillis(long faultsEndedMillis) {
-    return endMillis + Math.max(0, faultsEndedMillis - faultsEndMillis);
-  }
-
-  /** With all extensions. */
-  long longestMillis() {
-    return beganMillis + minutes(extensionsMillis) * MINUTE_MILLIS;
+  /** When the run gives up, if the faults that its verdict needs ended at this time. */
+  long endMillis(long neededUntilMillis) {
+    return endMillis + Math.min(extensionsMillis, Math.max(0, neededUntilMillis - faultsEndMillis));
   }
 
   private long minutes(long addedMillis) {
@@ -124,16 +120,12 @@ record RunBudget(
   }
 
   String notice() {
+    long addedMillis = extensionsMillis + scenesMillis;
     String extended =
-        extensionsMillis == 0
+        addedMillis == 0
             ? ""
             : ", or %d min if it must be extended to test every fault"
-                .formatted(minutes(extensionsMillis));
+                .formatted(minutes(addedMillis));
     return "from now on, the run should take at most %d min%s".formatted(minutes(0), extended);
-  }
-
-  String warning() {
-    return "warning: the run takes longer than %d min, because its faults are slow"
-        .formatted(minutes(extensionsMillis));
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.clients.Daemons;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.history.StoredNames;
 import io.holdfast.chaos.history.UnplayedScene;
 import io.holdfast.chaos.hold.Scene;
 import io.holdfast.chaos.hold.Scenes;
@@ -19,7 +20,6 @@ import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Exposure;
 import io.holdfast.chaos.report.RunRecord.LeaderChange;
-import io.holdfast.chaos.report.ShapeCounts;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.WorkloadContext;
 import java.io.IOException;
@@ -229,7 +229,7 @@ final class SceneDirector {
     long longestMillis = made.stream().mapToLong(it -> it.inPlaceMillis).max().orElseThrow();
     Exposure hit = new Exposure(null, null, harmlessWhy, longestMillis);
     long from = made.getFirst().startMillis;
-    stage.made().add(made.getLast().fault(planned, from, what, verified, hit, ShapeCounts.SCENES));
+    stage.made().add(made.getLast().fault(planned, from, what, verified, hit, StoredNames.SCENES));
   }
 
   /** A fault of the leader that lasts until its scene has been played. */

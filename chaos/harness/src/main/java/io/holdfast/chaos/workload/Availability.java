@@ -1,6 +1,6 @@
 package io.holdfast.chaos.workload;
 
-import io.holdfast.chaos.report.Figures;
+import io.holdfast.chaos.history.Figures;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Mark;

@@ -3,14 +3,15 @@ package io.holdfast.chaos.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.history.Figures;
 import io.holdfast.chaos.history.Value;
 import io.holdfast.chaos.hold.HoldKind;
-import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Exposure;
 import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.chaos.run.HtmlPages;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.HistoryReader;
 import java.io.IOException;
@@ -188,7 +189,7 @@ class CountingTest extends WrittenRun {
     assertThat(run.conclusion()).isEqualTo("unknown");
     assertThat(run.reasons()).singleElement().asString().contains("1 of 3");
     assertThat(run.notTested()).map(Fact::name).containsExactly("fault kill", "fault pause");
-    assertThat(Assessment.again(new RunFolder(root))).isEqualTo(run);
+    assertThat(Assessment.again(new RunFolder(root), new HtmlPages())).isEqualTo(run);
   }
 
   @Test
@@ -215,7 +216,7 @@ class CountingTest extends WrittenRun {
 
     Files.writeString(folder.history(), clean);
 
-    RunRecord again = Assessment.again(folder);
+    RunRecord again = Assessment.again(folder, new HtmlPages());
     assertThat(again.conclusion()).isEqualTo("invalid");
     assertThat(again.reasons())
         .contains(run.reasons().get(0))
@@ -232,7 +233,7 @@ class CountingTest extends WrittenRun {
         new RunRecord.Judged(check, "rule", true, "invalid", 1, "gone", null, List.of("wrong"));
     RunFolder.writeJson(folder.record(), judged().concluded("invalid", List.of(), List.of(lost)));
 
-    assertThat(Assessment.again(folder).reasons())
+    assertThat(Assessment.again(folder, new HtmlPages()).reasons())
         .containsExactly(check + " is invalid (rule): wrong");
   }
 

@@ -16,6 +16,7 @@ import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Failover;
 import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.chaos.run.HtmlPages;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -83,10 +84,12 @@ class FailoversTest {
     RunRecord lost = judged();
     RunFolder folder = new RunFolder(root);
     Files.delete(root.resolve(HealthyLog.FILE));
-    assertThat(Assessment.again(folder).reasons()).as("not this one").isEqualTo(lost.reasons());
+    assertThat(Assessment.again(folder, new HtmlPages()).reasons())
+        .as("not this one")
+        .isEqualTo(lost.reasons());
     RunFolder.writeJson(folder.record(), lost.concluded("valid", List.of(), List.of()));
 
-    RunRecord run = Assessment.again(new RunFolder(root));
+    RunRecord run = Assessment.again(new RunFolder(root), new HtmlPages());
 
     assertThat(run.conclusion()).isEqualTo("valid");
     assertThat(run.failovers()).isEmpty();
@@ -283,6 +286,6 @@ class FailoversTest {
             new RunRecord.Outcome(0, 30_000, 60_000, 0, 0, 0, 0, 0, 0, 0, List.of(), "equal", 1L),
             faults,
             List.of()));
-    return Assessment.again(folder);
+    return Assessment.again(folder, new HtmlPages());
   }
 }

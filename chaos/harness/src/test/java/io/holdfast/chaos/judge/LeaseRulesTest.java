@@ -16,6 +16,7 @@ import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Cell;
 import io.holdfast.chaos.report.RunRecord.Finding;
+import io.holdfast.chaos.run.HtmlPages;
 import io.holdfast.chaos.workload.Judgement;
 import io.holdfast.chaos.workload.Leases;
 import io.holdfast.chaos.workload.OverdueLocks;
@@ -104,18 +105,18 @@ class LeaseRulesTest {
     fault("kill", () -> service.outage(SECOND));
     service.pass(100 * SECOND);
     assertThat(finish().reasons()).isEmpty();
-    assertThat(Assessment.again(new RunFolder(root)).reasons()).isEmpty();
+    assertThat(Assessment.again(new RunFolder(root), new HtmlPages()).reasons()).isEmpty();
 
     Path system = root.resolve("system.json");
     String stated = Files.readString(system);
     Files.writeString(system, stated.replace("60000", "0"));
-    assertThat(Assessment.again(new RunFolder(root)).reasons())
+    assertThat(Assessment.again(new RunFolder(root), new HtmlPages()).reasons())
         .singleElement()
         .asString()
         .startsWith("lease-expiry is invalid");
 
     Files.writeString(system, stated);
-    RunRecord cleared = Assessment.again(new RunFolder(root));
+    RunRecord cleared = Assessment.again(new RunFolder(root), new HtmlPages());
     assertThat(cleared.reasons()).isEmpty();
     assertThat(cleared.judged())
         .filteredOn(it -> it.workload().equals(StuckLocks.NAME))
@@ -565,7 +566,8 @@ class LeaseRulesTest {
             facts,
             List.of(),
             List.of(),
-            problems.all()));
+            problems.all()),
+        new HtmlPages());
   }
 
   private void await(Function<Workload.Running, CompletableFuture<Void>> phase) {

@@ -9,6 +9,7 @@ import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Cell;
 import io.holdfast.chaos.report.RunRecord.Exposure;
 import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.chaos.run.HtmlPages;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -119,7 +120,8 @@ class PromisesTest extends WrittenRun {
     assertThat(cell(run, "exclusion", "pause")).startsWith("held");
     assertThat(cell(run, "exclusion", "kill"))
         .startsWith("not tested: calls of fenced-lock went unchecked");
-    assertThat(Assessment.again(new RunFolder(root)).promises()).isEqualTo(run.promises());
+    assertThat(Assessment.again(new RunFolder(root), new HtmlPages()).promises())
+        .isEqualTo(run.promises());
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.run.HtmlPages;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class SetupTest extends WrittenRun {
     RunFolder.writeJson(folder.record(), json);
 
     assertThat(stored.countingRule()).isTrue();
-    assertThat(Assessment.again(folder).setup()).isEqualTo(stored);
+    assertThat(Assessment.again(folder, new HtmlPages()).setup()).isEqualTo(stored);
 
     json.remove("setup");
     RunFolder.writeJson(folder.record(), json);

@@ -9,6 +9,7 @@ import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Exposure;
 import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.chaos.run.HtmlPages;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.HistoryReader;
 import java.io.IOException;
@@ -134,6 +135,6 @@ abstract class WrittenRun {
           .putPOJO("requiredFaults", requiredFaults);
       RunFolder.writeJson(folder.record(), json);
     }
-    return Assessment.again(folder);
+    return Assessment.again(folder, new HtmlPages());
   }
 }

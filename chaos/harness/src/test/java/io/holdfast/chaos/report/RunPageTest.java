@@ -3,6 +3,7 @@ package io.holdfast.chaos.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.history.Figures;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.history.Value;
 import io.holdfast.chaos.report.RunRecord.Cell;

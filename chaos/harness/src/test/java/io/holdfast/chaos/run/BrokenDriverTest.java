@@ -64,7 +64,7 @@ class BrokenDriverTest {
     assertThat(record.conclusion()).isEqualTo("unknown");
     assertThat(record.reasons()).singleElement().asString().contains(reason);
     assertThat(record.shown(record.judged().get(0))).isEqualTo("not tested");
-    assertThat(Assessment.again(folder()).reasons()).isEqualTo(record.reasons());
+    assertThat(Assessment.again(folder(), new HtmlPages()).reasons()).isEqualTo(record.reasons());
   }
 
   @Test

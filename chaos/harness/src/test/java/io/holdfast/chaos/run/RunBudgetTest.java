@@ -7,6 +7,7 @@ import io.holdfast.chaos.plan.FaultPlan;
 import io.holdfast.chaos.plan.FaultPlan.Planned;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class RunBudgetTest {
@@ -32,18 +33,40 @@ class RunBudgetTest {
   }
 
   @Test
-  void extensionsDoNotShortenTheEndOfTheRun() {
+  void onlyAFaultThatTheVerdictNeedsPostponesTheEnd() throws InterruptedException {
     RunBudget budget = of(21, KILL);
+    AtomicLong now = new AtomicLong(budget.faultsEndMillis() + MINUTE);
+    Deadline deadline = new Deadline(budget, now::get);
+    assertThat(deadline.endMillis()).isEqualTo(budget.endMillis());
 
-    assertThat(budget.endMillis(budget.faultsEndMillis() + MINUTE))
-        .isEqualTo(budget.endMillis(0) + MINUTE);
+    deadline.extendFor(
+        () -> assertThat(deadline.endMillis()).isEqualTo(budget.endMillis() + MINUTE));
+    now.addAndGet(MINUTE);
+
+    assertThat(deadline.endMillis()).isEqualTo(budget.endMillis() + MINUTE);
   }
 
   @Test
-  void searchGetsWhatIsLeftButEnoughForTheLengthOfTheRun() {
-    assertThat(RunBudget.checkingTime(MINUTE, Duration.ofMinutes(1))).hasMinutes(1);
-    assertThat(RunBudget.checkingTime(-1, Duration.ofMinutes(1))).hasSeconds(10);
-    assertThat(RunBudget.checkingTime(-1, Duration.ofHours(1))).hasMinutes(3);
+  void neededFaultThatHangsEndsTheRunWithinItsStatedDuration() throws InterruptedException {
+    RunBudget budget = of(21, KILL);
+    Deadline deadline = new Deadline(budget, () -> 60 * MINUTE);
+
+    deadline.extendFor(() -> assertThat(deadline.endMillis()).isLessThan(8 * MINUTE));
+
+    assertThat(budget.notice()).contains("or 8 min if");
+  }
+
+  @Test
+  void anyNumberOfSearchesEndsWithinTheFiveMinutes() {
+    AtomicLong now = new AtomicLong(MINUTE);
+    Deadline deadline = new Deadline(of(21), now::get);
+    assertThat(deadline.checkingTime()).isGreaterThan(Duration.ofMinutes(3));
+
+    for (int search = 0; search < 100; search++) {
+      now.addAndGet(deadline.checkingTime().toMillis());
+    }
+
+    assertThat(now.get()).isLessThan(6 * MINUTE);
   }
 
   @Test
@@ -52,6 +75,6 @@ class RunBudgetTest {
 
     assertThat(of(21).notice()).isEqualTo("from now on, the run should take at most 6 min");
     assertThat(of(21, KILL, KILL).notice()).contains("at most 6 min, or 8 min if");
-    assertThat(of(21, outlasting).longestMillis()).isEqualTo(18 * MINUTE);
+    assertThat(of(21, outlasting).notice()).contains("or 18 min if");
   }
 }

@@ -79,7 +79,7 @@ class ShapedFaultsTest {
       driver.watch(List.of(leases), true);
       FaultPlan plan = new FaultPlan(List.of(faults));
       driver.limit(new Draft(plan, roundsMillis), limitMillis);
-      driver.keepTo(budget);
+      driver.keepTo(new Deadline(budget, () -> now() / 1_000_000));
       driver.start(plan, CommonNemeses.all(), isDrawn);
       assertThat(
               Readiness.catchMoment(
@@ -136,13 +136,22 @@ class ShapedFaultsTest {
   }
 
   @Test
+  void faultThatCouldNotEndWithinTheBudgetIsLeftOut() throws Exception {
+    isDrawn = true;
+    budget = new RunBudget(0, -1, 600_000, Long.MAX_VALUE, 0, 0);
+    Planned endless = new Planned("kill", 2, 600_000, 1, 0, Shape.LONG, false, false);
+
+    assertThat(run(fault("kill", 0, Shape.BRIEF, false), endless)).hasSize(1);
+  }
+
+  @Test
   void replayLeavesOutNoFaultForItsBudget() throws Exception {
     assertThat(seedsAfterTheBudget(false, Duration.ZERO)).containsExactly(7L, 9L, 11L);
   }
 
   private List<Long> seedsAfterTheBudget(boolean drawn, Duration extensions) throws Exception {
     isDrawn = drawn;
-    budget = new RunBudget(0, -1, -1, Long.MAX_VALUE, extensions.toMillis());
+    budget = new RunBudget(0, -1, -1, Long.MAX_VALUE, extensions.toMillis(), 0);
     return run(
             fault("kill", 0, Shape.BRIEF, false),
             fault("kill", 2, Shape.BRIEF, false),

@@ -11,12 +11,12 @@ class WarmUpTest {
 
   @Test
   void aRunWithoutAGrantNamesTheDriversException() {
-    assertThat(Phases.withoutGrant(List.of(REFUSED, new Failed("outcome-unknown", 2, "TypeError"))))
+    assertThat(WarmUp.withoutGrant(List.of(REFUSED, new Failed("outcome-unknown", 2, "TypeError"))))
         .contains("outcome-unknown: TypeError");
   }
 
   @Test
   void refusalsAlonePointToWhatTheDriverReturns() {
-    assertThat(Phases.withoutGrant(List.of(REFUSED))).contains("what the driver returns");
+    assertThat(WarmUp.withoutGrant(List.of(REFUSED))).contains("what the driver returns");
   }
 }

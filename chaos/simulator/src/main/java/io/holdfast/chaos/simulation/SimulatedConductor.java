@@ -7,6 +7,7 @@ import io.holdfast.chaos.judge.Course;
 import io.holdfast.chaos.plan.RunSettings;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.run.HtmlPages;
 import io.holdfast.chaos.run.Progress;
 import io.holdfast.chaos.run.Provenance;
 import io.holdfast.chaos.sim.SimObserver;
@@ -101,7 +102,7 @@ public final class SimulatedConductor {
               "simulator", violation.atNanos(), violation.check() + ": " + violation.message()));
     }
     progress.say("checking the history");
-    return Assessment.of(course(startedAt, outcome, observer));
+    return Assessment.of(course(startedAt, outcome, observer), new HtmlPages());
   }
 
   private Course course(Instant startedAt, SimOutcome outcome, SimObserver observer) {

@@ -183,6 +183,11 @@ final class HttpLocks implements LockDriver {
     }
 
     @Override
+    public boolean renews() {
+      return true;
+    }
+
+    @Override
     public CompletableFuture<Void> release() {
       ObjectNode body = object().put("session", held.id).put("owner", owner).put("token", token);
       body.put("requestId", requestId());

@@ -157,6 +157,11 @@ public sealed class JavaLocks implements LockDriver permits ExtendedJavaLocks {
     }
 
     @Override
+    public boolean renews() {
+      return true;
+    }
+
+    @Override
     public CompletableFuture<Void> release() {
       return end.get();
     }

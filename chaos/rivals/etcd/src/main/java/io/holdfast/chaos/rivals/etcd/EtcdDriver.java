@@ -148,6 +148,11 @@ public final class EtcdDriver implements BlockingLockDriver {
       return own.remainingNanos();
     }
 
+    @Override
+    public boolean renews() {
+      return true;
+    }
+
     /** The lock service's unlock deletes the key too, but does not report whether it existed. */
     @Override
     public void release() throws InterruptedException {

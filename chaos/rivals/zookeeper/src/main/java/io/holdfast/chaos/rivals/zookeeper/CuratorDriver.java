@@ -140,6 +140,11 @@ public final class CuratorDriver implements BlockingLockDriver {
       return session.certainNanos(sessionId);
     }
 
+    @Override
+    public boolean renews() {
+      return true;
+    }
+
     /** Curator's release succeeds even if the node is gone. */
     @Override
     public void release() throws Exception {

@@ -1,6 +1,5 @@
-package io.holdfast.chaos.report;
+package io.holdfast.chaos.history;
 
-import io.holdfast.chaos.history.Recorder;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
