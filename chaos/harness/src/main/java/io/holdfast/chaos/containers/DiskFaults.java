@@ -136,7 +136,7 @@ final class DiskFaults {
                   PeerAction.injectAll(
                       targets.peers(),
                       it -> cluster.engine().run(peer.disk(), "sh", "-c", command),
-                      it -> remount(cluster.engine(), peer)))
+                      it -> remount(peer)))
               .harmlessIf(idle);
         });
   }
@@ -159,10 +159,9 @@ final class DiskFaults {
     return "a write fails with '" + refusal + "'";
   }
 
-  private static void remount(DockerEngine engine, PeerContainers peer)
-      throws IOException, InterruptedException {
+  private static void remount(PeerContainers peer) throws IOException, InterruptedException {
     peer.unmount();
-    engine.start(peer.disk());
+    peer.mountDisk();
     peer.atDisk(MAKE_ROOM);
     peer.start();
   }

@@ -8,6 +8,7 @@ import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.model.PortBinding;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,9 @@ public final class PeerContainers {
   private final ReadWriteLock freezing = new ReentrantReadWriteLock(true);
 
   private volatile boolean frozen;
+
+  /** Whether the disk has not been seen to work since it was unmounted. */
+  private volatile boolean wasUnmounted;
 
   private PeerContainers(
       DockerEngine engine,
@@ -316,6 +320,29 @@ public final class PeerContainers {
   /** Mounts the disk again after a power cut, for {@link #atDisk}. */
   public void mountDisk() throws IOException {
     engine.start(disk());
+    if (wasUnmounted) {
+      requireWritableDisk();
+      wasUnmounted = false;
+    }
+  }
+
+  /**
+   * While another mount namespace has a copy of a mount, the kernel keeps the file system as it was
+   * shut down, and reuses it. A touch shows that, and needs no free space.
+   */
+  private void requireWritableDisk() throws IOException {
+    try {
+      DockerEngine.Output said = engine.run(disk(), "touch", "/data");
+      if (!said.succeeded()) {
+        engine.kill(disk());
+        throw new IOException(
+            "a peer's disk is not writable after its remount (%s); end any process that holds a copy of its mount, as 'unshare --mount' does"
+                .formatted(said.output().strip()));
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while a peer's disk was being mounted");
+    }
   }
 
   /** Undoes {@code fsfreeze}, if the disk is frozen. */
@@ -335,7 +362,7 @@ public final class PeerContainers {
   void start() throws IOException {
     watch.lookAtContainer();
     if (disk.isPresent()) {
-      engine.start(disk());
+      mountDisk();
     }
     if (isMade()) {
       engine.start(node());
@@ -371,6 +398,7 @@ public final class PeerContainers {
   void unmount() throws IOException, InterruptedException {
     kill();
     if (disk.isPresent()) {
+      wasUnmounted = true;
       engine.kill(disk());
     }
   }

@@ -115,7 +115,7 @@ final class PowerFaults {
         throw new NemesisException("power cut: peer " + peer + " still runs");
       }
       DockerEngine engine = cluster.engine();
-      engine.start(containers.disk());
+      containers.mountDisk();
       if (!engine.run(containers.disk(), "test", "-s", SYNCED).succeeded()) {
         throw new NemesisException("power cut: an fsynced write of peer " + peer + " was lost");
       }

@@ -54,6 +54,9 @@ abstract class Episode {
   /** From the end of the injection to the start of the healing, which can both be slow. */
   long inPlaceMillis;
 
+  /** Why its healing failed, or null. */
+  private @Nullable String unhealedWhy;
+
   boolean hasLostPeer;
   @Nullable String error;
 
@@ -141,6 +144,7 @@ abstract class Episode {
         injection.heal();
       }
     } catch (IOException | RuntimeException e) {
+      unhealedWhy = String.valueOf(e.getMessage());
       clearRemains();
       error = error == null ? "it could not be healed: " + e.getMessage() : error;
     } finally {
@@ -149,7 +153,10 @@ abstract class Episode {
       } catch (InterruptedException stopped) {
         interrupted = true;
       }
-      window.close();
+      // What remains of the fault may end a server later. The run cannot be valid anyway.
+      if (unhealedWhy == null || isRepeated()) {
+        window.close();
+      }
       stage.recovery().faultEnded(nemesis.scope());
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -161,7 +168,10 @@ abstract class Episode {
   private void clearRemains() throws InterruptedException {
     stage.recovery().faultMayRemain(nemesis.name());
     if (nemesis.scope() == Scope.LINKS || nemesis.scope() == Scope.CLUSTER) {
-      stage.recovery().healLinks().ifPresent(stage::say);
+      stage
+          .recovery()
+          .healLinks()
+          .ifPresent(why -> stage.recovery().cannotUndo(nemesis.name(), why));
     }
   }
 
@@ -171,6 +181,9 @@ abstract class Episode {
         hasLostPeer = true;
         stage.halted().set(true);
         error += "; peer " + peer + " did not recover, so no further faults were started";
+        if (unhealedWhy != null) {
+          stage.recovery().cannotUndo(nemesis.name(), unhealedWhy);
+        }
         return;
       }
     }

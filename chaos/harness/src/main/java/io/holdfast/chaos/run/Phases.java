@@ -315,8 +315,8 @@ final class Phases {
   /** Ends with the recovery, which starts and resumes peers, or with its deadline. */
   private void heal() throws InterruptedException {
     recorder.mark("harness", "phase", "heal");
-    // If a peer stays cut off, the run is at fault. It is judged all the same.
-    recovery.healLinks().ifPresent(this::problem);
+    recovery.healLinks().ifPresent(this::giveUp);
+    clock.endIfStopped();
     healMillis = clock.nowMillis();
     recovery.demand();
     clock.waitFor(recovery::isRecovered);

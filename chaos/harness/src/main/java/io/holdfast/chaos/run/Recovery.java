@@ -53,7 +53,7 @@ final class Recovery {
   }
 
   /**
-   * The deadline has passed.
+   * The deadline has passed, or a fault is still in place.
    *
    * @param violation empty if the harness could not start a peer or undo a fault, so that the
    *     service may not be to blame
@@ -74,6 +74,9 @@ final class Recovery {
   private final Set<Integer> restarted = new TreeSet<>();
   private final Set<String> remaining = new TreeSet<>();
   private int activeFaults;
+
+  /** Why the harness could not undo a fault; empty while it could. */
+  private volatile Optional<String> notUndoneWhy = Optional.empty();
 
   /** Counts the events after which an earlier look at a peer is worthless. */
   private long epoch;
@@ -145,6 +148,11 @@ final class Recovery {
   /** The harness cannot be sure that it has undone this fault, until the cluster has recovered. */
   synchronized void faultMayRemain(String name) {
     remaining.add(name);
+  }
+
+  /** Fails the next check without a violation: what follows would be no fault of the service. */
+  void cannotUndo(String fault, String why) {
+    notUndoneWhy = Optional.of("the harness could not undo " + fault + ": " + why);
   }
 
   /** Removes every cut, if the cluster can have any, and returns what went wrong. */
@@ -219,6 +227,9 @@ final class Recovery {
 
   /** Looks at the cluster once. */
   Optional<Failure> check() throws InterruptedException {
+    if (notUndoneWhy.isPresent()) {
+      return notUndoneWhy.map(why -> new Failure(why, Optional.empty()));
+    }
     Optional<Failure> failure = checkCalmCluster();
     checkedMillis = nowMillis.getAsLong();
     return failure;

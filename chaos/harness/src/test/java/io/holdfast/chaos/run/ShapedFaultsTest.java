@@ -255,6 +255,19 @@ class ShapedFaultsTest {
   }
 
   @Test
+  void cutThatCannotBeHealedStopsTheRunWithoutAViolation() throws Exception {
+    cluster.refusesEveryHeal = true;
+
+    run(fault("partition", 0, Shape.ALL_PEERS, false));
+
+    assertThat(recovery.check())
+        .contains(
+            new Recovery.Failure(
+                "the harness could not undo partition: the links could not be healed: no shell",
+                Optional.empty()));
+  }
+
+  @Test
   void cutThatWasHealedExcusesNothing() throws Exception {
     run(fault("partition", 0, Shape.ALL_PEERS, false));
 
@@ -306,6 +319,7 @@ class ShapedFaultsTest {
     private volatile boolean isCut;
     private volatile Duration pauseTakes = Duration.ZERO;
     private final AtomicBoolean refusesHeal = new AtomicBoolean();
+    private volatile boolean refusesEveryHeal;
 
     /** Each kill waits until so many have begun. */
     private volatile Phaser together = new Phaser(1);
@@ -369,7 +383,7 @@ class ShapedFaultsTest {
 
     @Override
     public void heal() throws IOException {
-      if (refusesHeal.getAndSet(false)) {
+      if (refusesEveryHeal || refusesHeal.getAndSet(false)) {
         throw new IOException("no shell");
       }
       isCut = false;
