@@ -4,24 +4,18 @@ import io.holdfast.client.HoldfastException;
 import io.holdfast.client.JobRun.Outcome;
 import io.holdfast.client.Lease;
 import java.lang.System.Logger.Level;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
  * Records the outcome of a period that the application has acquired itself, once the thread's
  * active transactions that can write have ended. A success before a rollback would lose the period
  * for good. For the thread of those transactions. Needs spring-tx.
  */
-final class PeriodTransactions implements TransactionSynchronization {
+final class PeriodTransactions extends UndoWatch {
   private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
 
   private final Lease lease;
   private final Lease reporter;
-
-  /** A rollback to one of these does not undo the work. */
-  private final Set<Object> laterSavepoints = new HashSet<>();
 
   private int open;
   private boolean undone;
@@ -42,13 +36,8 @@ final class PeriodTransactions implements TransactionSynchronization {
   }
 
   @Override
-  public void savepoint(Object savepoint) {
-    laterSavepoints.add(savepoint);
-  }
-
-  @Override
-  public void savepointRollback(Object savepoint) {
-    undone |= !laterSavepoints.contains(savepoint);
+  void undone() {
+    undone = true;
   }
 
   /** A period whose success cannot be recorded runs again, so its writes must not commit. */
@@ -60,8 +49,7 @@ final class PeriodTransactions implements TransactionSynchronization {
   }
 
   @Override
-  public void afterCompletion(int status) {
-    undone |= status != STATUS_COMMITTED;
+  void ended(int status) {
     if (--open > 0) {
       return;
     }

@@ -4,25 +4,19 @@ import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
  * Keeps a hold until one transaction of the thread has ended. Not a record: Spring would drop an
  * equal one, which then never leaves the hold. Needs spring-tx.
  */
-final class ThreadTransaction implements TransactionSynchronization {
+final class ThreadTransaction extends UndoWatch {
   private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
 
   private final Hold hold;
 
   /** Whether a lost lease rolls the transaction back, and a rollback fails the hold's call. */
   private final boolean guardsCommit;
-
-  /** A rollback to one of these does not undo the work. */
-  private final Set<Object> laterSavepoints = new HashSet<>();
 
   private ThreadTransaction(Hold hold, boolean guardsCommit) {
     this.hold = hold;
@@ -84,20 +78,9 @@ final class ThreadTransaction implements TransactionSynchronization {
     }
   }
 
-  @Override
-  public void savepoint(Object savepoint) {
-    laterSavepoints.add(savepoint);
-  }
-
-  @Override
-  public void savepointRollback(Object savepoint) {
-    if (!laterSavepoints.contains(savepoint)) {
-      undone();
-    }
-  }
-
   /** Inside the guard it is the method's own transaction, and the call's outcome counts. */
-  private void undone() {
+  @Override
+  void undone() {
     if (!guardsCommit) {
       return;
     }
@@ -109,10 +92,7 @@ final class ThreadTransaction implements TransactionSynchronization {
   }
 
   @Override
-  public void afterCompletion(int status) {
-    if (status != STATUS_COMMITTED) {
-      undone();
-    }
+  void ended(int status) {
     try {
       hold.leave();
     } catch (LeaseLostException lost) {
