@@ -17,4 +17,10 @@ public interface AcquireListener extends Consumer<Lease> {
    * @param wait how long the acquire would wait
    */
   Optional<Lease> reusable(String lock, Duration wait);
+
+  /**
+   * Called on the acquiring thread for each lock that is not reused, before any is requested. An
+   * exception refuses the acquire, and reaches its caller.
+   */
+  default void beforeAcquire(String lock, HoldMode mode) {}
 }

@@ -53,6 +53,16 @@ final class AcquireListeners {
     return shares;
   }
 
+  /** See {@link AcquireListener#beforeAcquire}. */
+  void beforeAcquire(Wish wish) {
+    for (Consumer<Lease> listener : listeners) {
+      if (listener instanceof AcquireListener framework) {
+        HoldMode mode = HoldMode.of(wish.terms().mode().lockMode());
+        wish.locks().forEach(lock -> framework.beforeAcquire(lock, mode));
+      }
+    }
+  }
+
   /** On the thread that has waited for the leases. */
   void acquired(List<Lease> leases) {
     for (Consumer<Lease> listener : listeners) {

@@ -108,6 +108,7 @@ final class Competition<L> {
     try {
       if (leases.size() < wanted) {
         leaveOut(leases);
+        context.listeners().beforeAcquire(wish);
         leases.addAll(leases(ask(outcome)));
       }
     } finally {

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -51,6 +52,8 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
 
 /** Reads before a lock and releases before a commit, with Hibernate. */
 @Tag("slow")
@@ -313,6 +316,33 @@ class UpdateTrapsContractTest {
     assertThat(account().balance).isEqualTo(1);
   }
 
+  @Test
+  void aPeriodFailsOnlyByARollbackToAnEarlierSavepoint() throws Exception {
+    PeriodLock job = client.lock("a").oncePer(JobPeriod.beginningAt(Instant.parse("2020-01-01T00:00:00Z")));
+    Runnable run = () -> assertThatCode(() -> job.run(Duration.ZERO, lease -> {})).doesNotThrowAnyException();
+    TransactionTemplate audit = new TransactionTemplate(context.getBean(DataSourceTransactionManager.class));
+    audit.executeWithoutResult(status -> {
+      Object earlier = status.createSavepoint();
+      run.run();
+      status.rollbackToSavepoint(earlier);
+    });
+    assertThat(lastAttempt()).isEqualTo(JobRun.Outcome.FAILED);
+    audit.executeWithoutResult(status -> {
+      run.run();
+      status.rollbackToSavepoint(status.createSavepoint());
+    });
+    assertThat(lastAttempt()).isEqualTo(JobRun.Outcome.SUCCEEDED);
+  }
+
+  @Test
+  void aPeriodWhoseClientClosesBeforeTheCommitRollsBack() throws Exception {
+    PeriodLock job = client.lock("a").oncePer(JobPeriod.beginningAt(Instant.parse("2020-01-01T00:00:00Z")));
+    Runnable run = () -> assertThatCode(() -> job.run(Duration.ZERO, lease -> account().balance++)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> inTransaction(run, client::close)).isInstanceOf(LeaseLostException.class);
+    assertThat(account().balance).isZero();
+    assertThat(lastAttempt()).isNotEqualTo(JobRun.Outcome.SUCCEEDED);
+  }
+
   private JobRun.Outcome lastAttempt() throws InterruptedException {
     return rival.reads().job("a").orElseThrow().lastAttempt().outcome();
   }
@@ -401,6 +431,43 @@ class UpdateTrapsContractTest {
   void anEarlierReadWarnsOnceForAllLocksOfTheClient() {
     inView(() -> account(), under(client.lock("a")::acquire, () -> {}), under(client.lock("b")::acquire, () -> {}));
     assertThat(log.lines()).singleElement().asString().contains("lock 'a'", STALE);
+  }
+
+  /** As in a web application of Spring Boot. */
+  private void inRequest(Runnable... steps) {
+    String configuration = "org.springframework.boot.jpa.autoconfigure.JpaBaseConfiguration$JpaWebConfiguration";
+    context.registerBean(configuration, Object.class);
+    RequestContextHolder.setRequestAttributes(ProxyFactory.getProxy(RequestAttributes.class, (MethodInterceptor) call -> null));
+    try {
+      inView(steps);
+    } finally {
+      RequestContextHolder.resetRequestAttributes();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "cached", "multi", "run", "asLock"})
+  void aLockAfterAReadIsRefusedWhileOpenInViewIsOnByDefault(String kind) {
+    Runnable refused = () -> assertThatThrownBy(use(kind)::run).hasStackTraceContaining("spring.jpa.open-in-view=false");
+    inRequest(() -> account(), refused, () -> inTransaction(refused));
+    assertThat(isTaken("a") || isTaken("b")).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "false"})
+  void aLockAfterAReadOnlyWarnsIfOpenInViewIsSet(String value) {
+    context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("own", Map.of("spring.jpa.open-in-view", value)));
+    inRequest(() -> inTransaction(() -> account(), use("run")));
+    assertThat(log.lines()).singleElement().asString().contains(STALE);
+  }
+
+  @Test
+  void theDefaultOpenInViewAdmitsLocksThatItCannotHarm() {
+    Runnable update = () -> inTransaction(() -> account().balance++);
+    inRequest(under(client.lock("a")::acquire, update), use(client.lock("a").shared()), use(client.lock("b").semaphore(1)));
+    inRequest(() -> inTransaction(under(client.lock("a")::acquire, update), use("plain")));
+    inTransaction(() -> account(), use("plain")); // outside a request
+    assertThat(account().balance).isEqualTo(2);
   }
 
   @Test

@@ -17,11 +17,13 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
+import org.springframework.web.context.request.RequestContextHolder;
 
 /**
  * Deals with the two ways to lose an update under a lock. A release before the commit is deferred.
  * A read before the acquire can be harmless, so it gets a warning: once for a guarded method, and
- * once for all direct uses of the client. Safe for use by many threads.
+ * once for all direct uses of the client. It is refused if it comes from open-in-view that nobody
+ * has chosen. Safe for use by many threads.
  */
 final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOrdered {
   static final String BEAN = "holdfastUpdateTraps";
@@ -63,18 +65,24 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
    *     read before, and the application has not chosen that
    */
   void refuseDefaultOpenInView(Method method) {
-    if (!environment.containsProperty("spring.jpa.open-in-view")
-        && OPEN_IN_VIEW.stream().anyMatch(beans::containsBeanDefinition)
-        && JobSchedule.annotations(method).isEmpty()) {
-      throw new IllegalStateException(
-          "@HoldfastLock on "
-              + method
-              + " can lose updates: Spring Boot turns open-in-view on by default, so JPA returns"
-              + " the old state of an entity that the request has read before the lock. Add this"
-              + " line to application.properties:\n\n    spring.jpa.open-in-view=false\n\nIf you"
-              + " need lazy loading outside transactions, set it to true, and refresh entities"
-              + " under the lock");
+    if (hasDefaultOpenInView() && JobSchedule.annotations(method).isEmpty()) {
+      throw openInViewRefusal("@HoldfastLock on " + method);
     }
+  }
+
+  private boolean hasDefaultOpenInView() {
+    return OPEN_IN_VIEW.stream().anyMatch(beans::containsBeanDefinition)
+        && !environment.containsProperty("spring.jpa.open-in-view");
+  }
+
+  private static IllegalStateException openInViewRefusal(String lock) {
+    return new IllegalStateException(
+        lock
+            + " can lose updates: Spring Boot turns open-in-view on by default, so JPA returns"
+            + " the old state of an entity that the request has read before the lock. Add this"
+            + " line to application.properties:\n\n    spring.jpa.open-in-view=false\n\nIf you"
+            + " need lazy loading outside transactions, set it to true, and refresh entities"
+            + " under the lock");
   }
 
   @Override
@@ -136,6 +144,19 @@ final class UpdateTraps implements DestructionAwareBeanPostProcessor, PriorityOr
       return IN_GUARD.get() != null
           ? Optional.empty()
           : TransactionHolds.ofThread().find(lock, wait).map(idle -> idle.part().lease());
+    }
+
+    /** Startup cannot see direct uses, and must admit applications whose requests take no lock. */
+    @Override
+    public void beforeAcquire(String lock, HoldMode mode) {
+      if (HIBERNATE
+          && mode == HoldMode.EXCLUSIVE
+          && IN_GUARD.get() == null
+          && hasDefaultOpenInView()
+          && RequestContextHolder.getRequestAttributes() != null
+          && !PersistenceContexts.withEntities().isEmpty()) {
+        throw openInViewRefusal("acquiring lock '" + lock + "' after a read");
+      }
     }
 
     @Override
