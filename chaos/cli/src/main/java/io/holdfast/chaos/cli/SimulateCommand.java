@@ -103,8 +103,8 @@ public final class SimulateCommand
       names = "--attacks",
       paramLabel = "A,B",
       description =
-          "Run each seed with these attacks: simulation, applications, failover, jobs, links (default:"
-              + " simulation; with --bug or --bugs, all).")
+          "Run each seed with these attacks: simulation, applications, failover, jobs, links,"
+              + " disks (default: simulation; with --bug or --bugs, all).")
   private @Nullable String attacks;
 
   @Option(

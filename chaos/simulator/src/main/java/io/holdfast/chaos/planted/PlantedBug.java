@@ -53,6 +53,8 @@ public record PlantedBug(
     JOBS,
     /** A slow link in the simulator: the bug wastes it, or keeps a follower behind. */
     LINKS,
+    /** Slow disks on all peers in the simulator: the bug costs leases or elections. */
+    DISKS,
     /** Real processes: the bug is in code that a simulation replaces. */
     PROCESSES,
     /** None: the design of the code leaves no room for this bug, and the note says why. */
@@ -152,7 +154,8 @@ public record PlantedBug(
       throw new PlantedBugException(
           "bug "
               + name
-              + ": attack is simulation, applications, failover, jobs, links, processes or none",
+              + ": attack is simulation, applications, failover, jobs, links, disks, processes"
+              + " or none",
           unknown);
     }
     if (!fields.isEmpty()) {

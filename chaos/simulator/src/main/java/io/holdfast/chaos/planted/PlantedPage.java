@@ -79,6 +79,17 @@ public final class PlantedPage {
       """
           + COLUMNS;
 
+  private static final String DISKS =
+      """
+
+      ## Found by slow disks in the simulator
+
+      These bugs cost leases or elections while the disks of all peers are slow.
+      `./holdfast simulate --attacks disks` runs the same attack on the unmodified code.
+
+      """
+          + COLUMNS;
+
   private static final String REAL =
       """
       ## Found by chaos runs on real peers
@@ -115,21 +126,12 @@ public final class PlantedPage {
     page.append("\n## Found by the simulator\n\n")
         .append(summary(hunts, starts, seedsMax))
         .append('\n');
-    page.append(COLUMNS);
-    of(bugs, PlantedBug.Attack.SIMULATION)
-        .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
-    page.append(APPLICATIONS);
-    of(bugs, PlantedBug.Attack.APPLICATIONS)
-        .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
-    page.append(FAILOVER);
-    of(bugs, PlantedBug.Attack.FAILOVER)
-        .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
-    page.append(JOBS);
-    of(bugs, PlantedBug.Attack.JOBS)
-        .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
-    page.append(LINKS);
-    of(bugs, PlantedBug.Attack.LINKS)
-        .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
+    page.append(COLUMNS).append(rows(bugs, PlantedBug.Attack.SIMULATION, byName));
+    page.append(APPLICATIONS).append(rows(bugs, PlantedBug.Attack.APPLICATIONS, byName));
+    page.append(FAILOVER).append(rows(bugs, PlantedBug.Attack.FAILOVER, byName));
+    page.append(JOBS).append(rows(bugs, PlantedBug.Attack.JOBS, byName));
+    page.append(LINKS).append(rows(bugs, PlantedBug.Attack.LINKS, byName));
+    page.append(DISKS).append(rows(bugs, PlantedBug.Attack.DISKS, byName));
     page.append("\n").append(REAL);
     bugs.stream()
         .filter(bug -> !bug.campaign().options().isEmpty())
@@ -143,6 +145,13 @@ public final class PlantedPage {
                         .formatted(bug.name(), bug.title(), bug.source(), bug.note())));
     page.append(notes(bugs));
     return page.toString();
+  }
+
+  private static String rows(
+      Collection<PlantedBug> bugs, PlantedBug.Attack attack, Map<String, Hunt> hunts) {
+    return of(bugs, attack).stream()
+        .map(bug -> row(bug, Optional.ofNullable(hunts.get(bug.name()))))
+        .collect(Collectors.joining());
   }
 
   private static List<PlantedBug> of(Collection<PlantedBug> bugs, PlantedBug.Attack attack) {

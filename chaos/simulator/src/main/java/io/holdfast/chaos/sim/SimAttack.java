@@ -6,6 +6,7 @@ import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Fleet;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.chaos.sim.plan.SimOptions;
+import io.holdfast.chaos.sim.plan.SlowDisks;
 import io.holdfast.chaos.sim.plan.SlowLink;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Workload;
@@ -33,7 +34,9 @@ public enum SimAttack {
   /**
    * A slow link must be used fully and once, and a healthy majority must serve after any faults.
    */
-  LINKS;
+  LINKS,
+  /** The disks of all peers are slow for minutes, and no client may lose a lease. */
+  DISKS;
 
   private static final int APPLICATION_PEERS = 3;
   private static final long APPLICATION_FAULT_MILLIS = 15_000;
@@ -54,6 +57,7 @@ public enum SimAttack {
       case FAILOVER -> Failover.objection(options);
       case JOBS -> Fleet.objection(options);
       case LINKS -> SlowLink.objection(options);
+      case DISKS -> SlowDisks.objection(options);
     };
   }
 
@@ -65,6 +69,7 @@ public enum SimAttack {
       case FAILOVER -> FailoverRun.run(seed, options);
       case JOBS -> JobsRun.run(seed, options);
       case LINKS -> LinksRun.run(seed, options);
+      case DISKS -> DisksRun.run(seed, options);
     };
   }
 

@@ -29,11 +29,19 @@ public final class MajorityCheck {
   private int probes;
 
   public MajorityCheck(SimWorld world, Cluster cluster, Timing timing, Publisher holder) {
+    this(world, cluster, holder, timing.electionTimeoutMinMillis(), boundMillis(timing));
+  }
+
+  /**
+   * @param everyMillis the interval of the keep-alives and writes
+   */
+  public MajorityCheck(
+      SimWorld world, Cluster cluster, Publisher holder, long everyMillis, long boundMillis) {
     this.world = world;
     this.cluster = cluster;
     this.holder = holder;
-    everyNanos = timing.electionTimeoutMinNanos();
-    boundNanos = boundMillis(timing) * MILLI;
+    everyNanos = everyMillis * MILLI;
+    boundNanos = boundMillis * MILLI;
   }
 
   /** Twice the time to notice a stall, and four elections for split votes. */
