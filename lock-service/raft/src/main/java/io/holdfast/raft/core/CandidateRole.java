@@ -21,8 +21,6 @@ final class CandidateRole {
   private final boolean preVote;
   private final long campaignTerm;
   private final VoteTally tally = new VoteTally();
-  private final long begunNanos;
-  private boolean requested;
 
   private CandidateRole(
       RaftState state, Transitions transitions, boolean preVote, long campaignTerm) {
@@ -30,14 +28,6 @@ final class CandidateRole {
     this.transitions = transitions;
     this.preVote = preVote;
     this.campaignTerm = campaignTerm;
-    this.begunNanos = state.now();
-  }
-
-  /**
-   * Whether the candidate's own vote is still being written; the requests for votes wait for it.
-   */
-  boolean waitsForDisk() {
-    return !preVote && !requested;
   }
 
   static CandidateRole preVote(RaftState state, Transitions transitions) {
@@ -92,10 +82,6 @@ final class CandidateRole {
         record(from, reply.granted());
       }
     } else if (message instanceof VoteReply reply && !preVote) {
-      if (from.peer().equals(state.self) && !requested) {
-        requested = true;
-        state.clock.votesRequested(state.now() - begunNanos);
-      }
       record(from, reply.granted());
     }
   }

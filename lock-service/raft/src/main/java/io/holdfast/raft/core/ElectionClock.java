@@ -17,12 +17,20 @@ final class ElectionClock {
 
   private static final int HASTY_DELAYS_MAX = 7;
 
+  /** A disk that took longer than this many election timeouts says nothing about the others. */
+  private static final int OTHER_DISKS_TIMEOUTS_MAX = 3;
+
   private final Timing timing;
   private final RandomGenerator random;
   private long deadlineNanos;
   private long leaderHeardNanos;
   private boolean leaderHeard;
   private int hastyCampaigns;
+
+  /** When the term or vote last became durable, and how much longer other disks may need. */
+  private long storedNanos;
+
+  private long otherDisksNanos;
 
   ElectionClock(Timing timing, RandomGenerator random) {
     this.timing = timing;
@@ -39,6 +47,7 @@ final class ElectionClock {
     leaderHeard = true;
     leaderHeardNanos = nowNanos;
     hastyCampaigns = 0;
+    otherDisksNanos = 0;
     rearm(nowNanos);
   }
 
@@ -59,13 +68,16 @@ final class ElectionClock {
     }
   }
 
-  /**
-   * The requests of a campaign leave only now, when this peer's disk has written its vote. The
-   * voters' disks may take as long, so the campaign gets twice that time more, up to a bound: one
-   * disk that stood still says nothing about the others.
-   */
-  void votesRequested(long writeNanos) {
-    deadlineNanos += Math.min(2 * writeNanos, timing.electionTimeoutMaxNanos());
+  /** This peer's term and vote are durable, after a write that took so long. */
+  void hardStateStored(long nowNanos, long writeNanos) {
+    storedNanos = nowNanos;
+    otherDisksNanos =
+        Math.min(writeNanos, OTHER_DISKS_TIMEOUTS_MAX * timing.electionTimeoutMaxNanos());
+  }
+
+  /** Whether other peers may still be writing their votes, if their disks are like this one. */
+  boolean awaitsOtherDisks(long nowNanos) {
+    return otherDisksNanos > 0 && nowNanos - storedNanos < otherDisksNanos;
   }
 
   /** The leader's connection was closed. */

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,7 @@ final class LeaderRole {
   private final FeatureLevelRound levels;
   private final LeadershipTransfer transfer;
   private final Reconfiguration reconfiguration;
+  private final DiskLag disk;
   private final SortedMap<PeerId, PeerTracker> trackers = new TreeMap<>();
   private final SortedMap<PeerId, Long> shortages = new TreeMap<>();
   private final SortedMap<PeerId, Long> replacedStores = new TreeMap<>();
@@ -58,11 +60,6 @@ final class LeaderRole {
   private long unappliedBytes;
   private long nextHeartbeatNanos;
   private int strainedHeartbeats;
-
-  /** When this peer's disk last made progress, or had all that is committed. */
-  private long diskKeptUpNanos;
-
-  private long diskKeptUpIndex;
   private boolean commitNotifyPending;
   private long commitNotifyNanos;
 
@@ -75,6 +72,7 @@ final class LeaderRole {
     this.levels = new FeatureLevelRound(state, reads, trackers.values());
     this.transfer = new LeadershipTransfer(state);
     this.reconfiguration = new Reconfiguration(state);
+    this.disk = new DiskLag(state);
   }
 
   /**
@@ -85,7 +83,6 @@ final class LeaderRole {
     trackMembers(lastBefore + 1);
     levels.start();
     firstOwnIndex = lastBefore + 1;
-    diskKeptUpNanos = state.now();
     state.append(Entry.noOp(new EntryId(state.currentTerm(), firstOwnIndex)));
     nextHeartbeatNanos = state.now() + state.timing.heartbeatNanos();
   }
@@ -219,15 +216,19 @@ final class LeaderRole {
     return tracker.matchIndex() >= state.commitIndex() && !isShort(tracker.peer());
   }
 
+  private boolean responds(PeerTracker tracker) {
+    return state.now() - tracker.lastHeardNanos()
+        < SUCCESSOR_SILENT_HEARTBEATS_MAX * state.timing.heartbeatNanos();
+  }
+
   /** The most up-to-date voter of those that answer, if possible one that does not run short. */
   Optional<PeerId> successor() {
-    long silentNanosMax = SUCCESSOR_SILENT_HEARTBEATS_MAX * state.timing.heartbeatNanos();
     Configuration configuration = state.configuration();
     return trackers.values().stream()
         .filter(tracker -> configuration.voters().contains(tracker.peer()))
         .filter(tracker -> configuration.names(tracker.peer(), tracker.store()))
         .filter(PeerTracker::isInContact)
-        .filter(tracker -> state.now() - tracker.lastHeardNanos() < silentNanosMax)
+        .filter(this::responds)
         .max(Comparator.comparing(this::isFit).thenComparingLong(PeerTracker::matchIndex))
         .map(PeerTracker::peer);
   }
@@ -236,29 +237,46 @@ final class LeaderRole {
    * A leader applies nothing before its own disk has it. If that disk is slow, all clients wait
    * although a majority is done. If the leader runs short of something, it refuses what needs more.
    * Either way a peer that is fit leads better. Without one the leader stays, so that leadership
-   * does not go round among strained peers. A disk that hangs for an election timeout is not waited
-   * for any longer: the leader would soon step down, and an election costs another timeout.
+   * does not go round among strained peers.
    */
   private void handOverIfStrained() {
-    boolean othersAreDone = state.commitIndex() > state.persist().durableIndex();
-    boolean slow =
-        othersAreDone
-            && state.persist().oldestAgeNanos(state.now()) > state.timing.heartbeatNanos();
-    int change = slow || isShort(state.self) ? 1 : -1;
+    int change = disk.isSlow() || isShort(state.self) ? 1 : -1;
     strainedHeartbeats =
         Math.max(0, Math.min(strainedHeartbeats + change, STRAINED_HEARTBEATS_MAX));
-    if (!othersAreDone || state.persist().durableIndex() != diskKeptUpIndex) {
-      diskKeptUpNanos = state.now();
-      diskKeptUpIndex = state.persist().durableIndex();
+    if (strainedHeartbeats == STRAINED_HEARTBEATS_MAX) {
+      handOverTo(this::isFit);
     }
-    boolean hangs = state.now() - diskKeptUpNanos >= state.timing.electionTimeoutMaxNanos();
-    if ((hangs || strainedHeartbeats == STRAINED_HEARTBEATS_MAX) && transfer.target() == null) {
-      Optional<PeerId> successor = successor().filter(best -> isFit(trackers.get(best)));
+  }
+
+  /**
+   * A leader whose disk hangs serves nothing, so even a peer that runs short does better. One
+   * transfer follows the other without a gap for new entries, until a slow successor has them all.
+   */
+  private void handOverIfDiskHangs() {
+    if (disk.hangs()) {
+      handOverTo(best -> best.matchIndex() >= state.commitIndex());
+    }
+  }
+
+  private void handOverTo(Predicate<PeerTracker> isBetter) {
+    if (transfer.target() == null) {
+      Optional<PeerId> successor = successor().filter(best -> isBetter.test(trackers.get(best)));
       if (successor.isPresent()) {
         strainedHeartbeats = 0;
         transferTo(successor.get());
       }
     }
+  }
+
+  /**
+   * Whether a majority of followers has more than this peer's disk. A follower that waits for
+   * entries or a snapshot from that disk counts, because it would get them from another leader.
+   */
+  private boolean followersAreAhead() {
+    ToLongFunction<PeerTracker> reach =
+        it -> it.needsStorage() && responds(it) ? Long.MAX_VALUE : it.matchIndex();
+    return Quorum.reachedBy(state.configuration(), peer -> valueOf(peer, reach, 0, 0))
+        > state.persist().durableIndex();
   }
 
   /** Entries up to {@code to} are being counted as applied. */
@@ -510,6 +528,7 @@ final class LeaderRole {
       }
       levels.beginIfHigher();
       replicator.heartbeat(trackers.values(), reads.round());
+      disk.observe(followersAreAhead());
       handOverIfStrained();
       exposeStalledRound();
       nextHeartbeatNanos = state.now() + state.timing.heartbeatNanos();
@@ -523,6 +542,7 @@ final class LeaderRole {
         proposeMembership(own); // if this is refused for now, the next heartbeat tries again
       }
     }
+    handOverIfDiskHangs();
   }
 
   /**

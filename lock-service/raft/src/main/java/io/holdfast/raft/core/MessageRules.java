@@ -68,7 +68,7 @@ final class MessageRules {
       if (!request.leadershipTransfer() && voting.ignoresCampaigns(from)) {
         return;
       }
-    } else if (message instanceof PreVoteRequest && voting.ignoresCampaigns(from)) {
+    } else if (message instanceof PreVoteRequest request && voting.ignoresPreVote(from, request)) {
       return;
     }
     if (message.term() > state.currentTerm()) {
@@ -132,7 +132,12 @@ final class MessageRules {
           roles.leading.onAnswer(sender, message);
         }
       }
-      case PRE_VOTE_REPLY, VOTE_REPLY -> {
+      case VOTE_REPLY -> {
+        if (roles.election != null) {
+          roles.election.onAnswer(sender, message);
+        }
+      }
+      case PRE_VOTE_REPLY -> {
         if (roles.candidate != null) {
           roles.candidate.onAnswer(sender, message);
         }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PersistQueue {
   /**
-   * With this many batches in flight, a new term or vote alone starts no further one. Elections
-   * that need a peer whose disk hangs raise the term without end, and only the last one matters.
+   * With this many batches in flight, a new term or vote alone starts no further one. Elections may
+   * raise the term without end while a disk hangs, and only the last one matters.
    */
   static final int HARD_STATE_BATCHES_MAX = 16;
 
@@ -41,6 +41,9 @@ final class PersistQueue {
   private long lastEmitted;
   private long lastDurable;
 
+  /** The batch that holds the newest term and vote. */
+  private long hardStateBatch;
+
   /**
    * @param storedLast the last index of the log in storage
    */
@@ -53,6 +56,16 @@ final class PersistQueue {
 
   void hardState(HardState state) {
     hardState = state;
+    hardStateBatch = coveringBatch();
+  }
+
+  /** Whether the newest term and vote become durable with this batch. */
+  boolean completesHardState(long batchNumber) {
+    return !isHardStateDurable() && batchNumber >= hardStateBatch;
+  }
+
+  boolean isHardStateDurable() {
+    return isDurable(hardStateBatch);
   }
 
   /** The log no longer holds the entries up to {@code newHead}. */

@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * change its state; {@link #takeReady()} hands over what must be done about it.
  */
 public final class RaftCore {
-  /** A leader whose disk does not answer for this many election timeouts gives up leadership. */
-  private static final int DISK_STALL_TIMEOUTS = 2;
-
   private final RaftState state;
   private final Roles roles;
   private final Newcomers newcomers;
@@ -63,9 +60,8 @@ public final class RaftCore {
   // Inputs.
 
   /**
-   * Lets time pass, before this turn's messages are stepped. A leader that heard no quorum, or
-   * whose own disk has not answered, for too long steps down here: it must not act on an old term
-   * after a pause.
+   * Lets time pass, before this turn's messages are stepped. A leader that heard no quorum for too
+   * long steps down here: it must not act on an old term after a pause.
    */
   public void observeTime(long nowNanos) {
     state.now(nowNanos);
@@ -74,9 +70,7 @@ public final class RaftCore {
     }
     long timeout = state.timing.electionTimeoutMaxNanos();
     boolean quorumLost = state.now() - roles.leading.quorumHeardNanos() >= timeout;
-    boolean diskStalled =
-        state.persist().oldestAgeNanos(state.now()) >= DISK_STALL_TIMEOUTS * timeout;
-    if (quorumLost || diskStalled) {
+    if (quorumLost) {
       roles.becomeFollower(state.currentTerm(), null);
     }
   }
@@ -101,7 +95,7 @@ public final class RaftCore {
       }
     } else if (state.clock.isDue(state.now())) {
       state.leader(null); // even if this peer may not campaign, or its clients would stay with it
-      if (state.mayCampaign() && !roles.waitsForDisk()) {
+      if (state.mayCampaign()) {
         roles.becomePreCandidate();
       } else {
         state.clock.rearm(state.now());
@@ -257,6 +251,9 @@ public final class RaftCore {
   public void durable(long batchNumber) {
     if (degradedReason != null) {
       return;
+    }
+    if (state.persist().completesHardState(batchNumber)) {
+      state.clock.hardStateStored(state.now(), diskWaitNanos());
     }
     for (Outbound released : state.persist().durable(batchNumber, state.currentTerm())) {
       if (released.receivers().get(0).equals(state.self)) {

@@ -297,15 +297,23 @@ final class RaftState {
 
   /**
    * A peer outside the voters stays quiet, and so does one whose store is not the one that votes,
-   * or whose disk does not answer. One that would be a voter but for entries not known to be
+   * or that {@link #awaitsElection}. One that would be a voter but for entries not known to be
    * committed must campaign all the same, without counting itself: it may hold the only copy of the
    * entry that lets the others elect (thesis §4.2.2). It may know of commitment late, so any
    * configuration since then counts: with {3,7,8} to {7} under way, 7 cannot win against the longer
    * logs of 3 and 8, which have {7} already.
    */
   boolean mayCampaign() {
-    return configurations.isVoterSince(commitIndex, self, store)
-        && persist.oldestAgeNanos(nowNanos) < timing.electionTimeoutMaxNanos();
+    return configurations.isVoterSince(commitIndex, self, store) && !awaitsElection();
+  }
+
+  /**
+   * Whether this term's election may yet succeed, because this peer is writing its term or vote, or
+   * has just done so. It starts and supports no further election meanwhile, so an election gets the
+   * time that the disks need. A disk that hangs holds up no majority that can do without it.
+   */
+  boolean awaitsElection() {
+    return !persist.isHardStateDurable() || clock.awaitsOtherDisks(nowNanos);
   }
 
   /** Sends the message as soon as everything that changed so far is durable. */

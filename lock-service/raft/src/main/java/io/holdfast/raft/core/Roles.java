@@ -10,17 +10,21 @@ final class Roles implements Transitions {
   @Nullable CandidateRole candidate;
   @Nullable LeaderRole leading;
 
+  /**
+   * This peer's election in the current term, until that term has a leader. It outlasts the
+   * election timeout and the pre-votes that follow, because a vote takes as long as its fsync.
+   */
+  @Nullable CandidateRole election;
+
   Roles(RaftState state) {
     this.state = state;
   }
 
-  /** Whether a candidate's requests for votes still wait for its own vote to be written. */
-  boolean waitsForDisk() {
-    return candidate != null && candidate.waitsForDisk();
-  }
-
   @Override
   public void becomeFollower(long term, @Nullable PeerId newLeader) {
+    if (term > state.currentTerm() || newLeader != null) {
+      election = null;
+    }
     if (term > state.currentTerm()) {
       state.enterTerm(term, null);
     }
@@ -56,7 +60,8 @@ final class Roles implements Transitions {
     role = Role.CANDIDATE;
     state.leader(null);
     state.enterTerm(state.currentTerm() + 1, state.self);
-    campaign(CandidateRole.vote(state, this), onLeadersRequest);
+    election = CandidateRole.vote(state, this);
+    campaign(election, onLeadersRequest);
   }
 
   private void campaign(CandidateRole campaign, boolean onLeadersRequest) {
@@ -67,6 +72,7 @@ final class Roles implements Transitions {
   @Override
   public void becomeLeader() {
     candidate = null;
+    election = null;
     role = Role.LEADER;
     state.leader(state.self);
     state.addresses.elected();

@@ -129,7 +129,7 @@ final class StallWatch {
     if (leads()) {
       confirm(state.commitIndex());
     }
-    await(state.leader() == null ? 0 : Math.max(state.persist().durableIndex(), snapshotIndex));
+    await(state.leader() == null ? 0 : Math.max(timedIndex(), snapshotIndex));
     if (exceedsUsualLimit()) {
       stalledTerms += stalledTerm == term ? 0 : 1;
       stalledTerm = term;
@@ -142,6 +142,16 @@ final class StallWatch {
       overdueTerm = term;
       overdueNanos = state.now();
     }
+  }
+
+  /**
+   * A new leader confirms the entries of earlier terms only with its own first entry (Raft paper
+   * §5.4.2). While this peer's disk is slow to get that far, the leader is not to blame for them.
+   */
+  private long timedIndex() {
+    long durable = state.persist().durableIndex();
+    boolean isSlow = state.persist().oldestAgeNanos(state.now()) > state.timing.heartbeatNanos();
+    return isSlow && state.log().termAt(durable) != term ? 0 : durable;
   }
 
   private boolean leads() {

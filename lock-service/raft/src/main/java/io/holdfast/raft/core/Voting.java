@@ -31,6 +31,12 @@ final class Voting {
     return hearsOtherLeader(candidate) && !state.stall.wasStalledLately();
   }
 
+  /** A pre-vote for a term that has begun is always refused, which tells the sender of it. */
+  boolean ignoresPreVote(PeerId candidate, PreVoteRequest request) {
+    return ignoresCampaigns(candidate)
+        || (request.campaignTerm() > state.currentTerm() && state.awaitsElection());
+  }
+
   private boolean hearsOtherLeader(PeerId candidate) {
     return state.leader() != null
         && !candidate.equals(state.leader())

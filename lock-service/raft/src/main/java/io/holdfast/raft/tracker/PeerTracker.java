@@ -480,6 +480,11 @@ public final class PeerTracker {
     return fetchTicket;
   }
 
+  /** Whether the leader must read entries or a snapshot from its storage for this peer. */
+  public boolean needsStorage() {
+    return fetchTicket != 0 || state == State.SNAPSHOT;
+  }
+
   public void fetching(long ticket) {
     fetchTicket = ticket;
   }

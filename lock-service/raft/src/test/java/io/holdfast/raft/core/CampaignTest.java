@@ -12,6 +12,7 @@ import io.holdfast.raft.message.Message.HeartbeatReply;
 import io.holdfast.raft.message.Message.PreVoteReply;
 import io.holdfast.raft.message.Message.PreVoteRequest;
 import io.holdfast.raft.message.Message.VoteReply;
+import io.holdfast.raft.message.Message.VoteRequest;
 import io.holdfast.raft.message.Sender;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,41 @@ class CampaignTest {
     bench.step(3, 1, new PreVoteReply(1, 2, true));
     assertThat(core.role()).isEqualTo(Role.CANDIDATE);
     assertThat(core.currentTerm()).isEqualTo(2);
+  }
+
+  @Test
+  void aVoteThatArrivesAfterTheTimeoutWinsTheElectionOnce() {
+    CoreBench bench = empty(3);
+    RaftCore core = candidate(bench);
+    bench.durable(1);
+    bench.timeOut(1);
+    bench.step(2, 1, new VoteReply(1, true));
+    assertThat(core.role()).isEqualTo(Role.LEADER);
+
+    bench.tick(1, 600);
+    assertThat(core.role()).as("without a quorum").isEqualTo(Role.FOLLOWER);
+    bench.step(3, 1, new VoteReply(1, true));
+    assertThat(core.role()).isEqualTo(Role.FOLLOWER);
+  }
+
+  @Test
+  void aVoterSupportsNoFurtherElectionWhileVotesAreBeingWritten() {
+    CoreBench bench = empty(3);
+    RaftCore voter = bench.add(2, 0);
+    PreVoteRequest next = new PreVoteRequest(1, 2, EntryId.NONE);
+    bench.step(1, 2, new VoteRequest(1, EntryId.NONE, false));
+    bench.step(1, 2, next);
+    bench.tick(2, 1_000);
+    assertThat(voter.role()).isEqualTo(Role.FOLLOWER);
+    assertThat(bench.underWay()).isEmpty();
+
+    bench.durable(2);
+    bench.tick(2, 999);
+    bench.step(1, 2, next);
+    bench.tick(2, 1);
+    bench.step(1, 2, next);
+    assertThat(bench.underWay().stream().map(CoreBench.Envelope::message))
+        .containsExactly(new VoteReply(1, true), new PreVoteReply(1, 2, true));
   }
 
   @Test
