@@ -125,6 +125,7 @@ jobs:
           - nightly-one-peer
           - nightly-jobs
           - nightly-link-seeds
+          - nightly-disk-seeds
           - nightly-applications
           - nightly-hosts
           - nightly-jdk-21
