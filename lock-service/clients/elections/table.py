@@ -46,7 +46,8 @@ def ends_during_a_task(how: str, seconds: int, contest: Contest) -> None:
 def is_deposed(hangs: bool, contest: Contest) -> None:
     if hangs:
         contest.leader.block()
-    ask(list(contest.cluster.addresses.values()), "POST", contest.path + "/force-release", {})
+    addresses = list(contest.cluster.addresses.values())
+    ask(addresses, "POST", contest.path + "/force-release", {"now": True})
     contest.await_takeover()
     if hangs:
         time.sleep(WATCH_SECONDS)

@@ -20,7 +20,7 @@ import holdfast
 
 def force_release(name):
     url = f"http://{ENDPOINTS.split(',')[0]}/v1/locks/{quote(name)}/force-release"
-    request = urllib.request.Request(url, b"{}", {"content-type": "application/json"})
+    request = urllib.request.Request(url, b'{"now":true}', {"content-type": "application/json"})
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as response:
         assert json.load(response)["released"] == 1
 

@@ -137,7 +137,7 @@ class ReleasesTest(WithService):
         name = urllib.parse.quote(self.name)
         request = urllib.request.Request(
             f"http://{ENDPOINTS.split(',')[0]}/v1/locks/{name}/force-release",
-            b"{}",
+            b'{"now":true}',
             {"content-type": "application/json"},
         )
         urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request).close()

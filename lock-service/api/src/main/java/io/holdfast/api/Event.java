@@ -76,7 +76,12 @@ public sealed interface Event extends ServerMessage {
     /** Its client or an administrator closed its session. */
     SESSION_CLOSED,
     /** It lasted as long as its acquire allowed. Then it has expired, or was released. */
-    MAX_HOLD
+    MAX_HOLD,
+    /**
+     * An administrator revoked it earlier, which had an event of its own. It kept the lock until
+     * now, because its work could still run.
+     */
+    DELAY_ENDED
   }
 
   /** The change of a watched lock. */

@@ -52,7 +52,12 @@ public enum Feature {
   /** Remembered responses are evicted to make space, and never cause a refusal. */
   RESPONSE_EVICTION(10),
   /** An immediate grant of a period awaits confirmation too, if its request says so. */
-  EVERY_START_CONFIRMED(10);
+  EVERY_START_CONFIRMED(10),
+  /**
+   * A hold that an administrator revokes keeps its lock for one session TTL, or until its work has
+   * ended. A forced release can name a token, and a release can say why it is sent.
+   */
+  REVOCATION_DELAY(11);
 
   private final int level;
 

@@ -12,6 +12,7 @@ package io.holdfast.api;
  *     it is in use
  * @param keptMillisLeft how long a kept lock stays taken, by the timer of the answering peer; 0 for
  *     other holders, in the log and from older peers
+ * @param revoked whether it is kept because an administrator revoked it, and its work may still run
  */
 public record Holder(
     long session,
@@ -23,7 +24,34 @@ public record Holder(
     long heldMillis,
     String client,
     boolean cached,
-    long keptMillisLeft) {
+    long keptMillisLeft,
+    boolean revoked) {
+  /** A holder that is not revoked. */
+  public Holder(
+      long session,
+      String owner,
+      FencingToken token,
+      AcquireMode mode,
+      long grantedAt,
+      boolean kept,
+      long heldMillis,
+      String client,
+      boolean cached,
+      long keptMillisLeft) {
+    this(
+        session,
+        owner,
+        token,
+        mode,
+        grantedAt,
+        kept,
+        heldMillis,
+        client,
+        cached,
+        keptMillisLeft,
+        false);
+  }
+
   /** A holder without the end of its keep. */
   public Holder(
       long session,
@@ -69,6 +97,7 @@ public record Holder(
 
   /** The same with the time for which the lock stays kept. */
   public Holder seen(long millis, String by, long leftMillis) {
-    return new Holder(session, owner, token, mode, grantedAt, kept, millis, by, cached, leftMillis);
+    return new Holder(
+        session, owner, token, mode, grantedAt, kept, millis, by, cached, leftMillis, revoked);
   }
 }

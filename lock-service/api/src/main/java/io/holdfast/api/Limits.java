@@ -9,7 +9,7 @@ public final class Limits {
   public static final int PROTOCOL_VERSION = 1;
 
   /** The highest level of a {@link Feature}, which is that of this version. */
-  public static final int FEATURE_LEVEL = 10;
+  public static final int FEATURE_LEVEL = 11;
 
   /** The level of {@link Feature#CACHING}. */
   public static final int CACHE_LEVEL = 5;

@@ -102,8 +102,17 @@ public sealed interface Reply {
     }
   }
 
-  /** Answers {@link Request.CloseSession}. */
-  record SessionClosed(long session) implements Reply {
+  /**
+   * Answers {@link Request.CloseSession}.
+   *
+   * @param delayMillis as in {@link ForceReleased}; also null after a client's own close
+   */
+  record SessionClosed(long session, @Nullable Long delayMillis) implements Reply {
+    /** The answer to a client's own close. */
+    public SessionClosed(long session) {
+      this(session, null);
+    }
+
     @Override
     public ReplyKind kind() {
       return ReplyKind.SESSION_CLOSED;
@@ -626,8 +635,22 @@ public sealed interface Reply {
    * Answers {@link Request.ForceRelease}.
    *
    * @param released holds that were taken away
+   * @param delayMillis how long at most revoked holds still keep the lock; null below {@link
+   *     Feature#REVOCATION_DELAY}, where it is freed at once
    */
-  record ForceReleased(String lock, int released, boolean repeated) implements Reply {
+  record ForceReleased(String lock, int released, boolean repeated, @Nullable Long delayMillis)
+      implements Reply {
+    /** What an answer without a delay says. */
+    public static final String NO_DELAY =
+        "freed at once, although the holder may still be working: the delay needs feature level "
+            + Feature.REVOCATION_DELAY.level()
+            + ", and a peer of the cluster runs an older version";
+
+    /** An answer below {@link Feature#REVOCATION_DELAY}. */
+    public ForceReleased(String lock, int released, boolean repeated) {
+      this(lock, released, repeated, null);
+    }
+
     @Override
     public ReplyKind kind() {
       return ReplyKind.FORCE_RELEASED;

@@ -35,8 +35,11 @@ final class ReplyJson {
         lost(json, kept.lost());
         RequestJson.optional(json, "lostOmitted", kept.lostOmitted());
       }
-      case SESSION_CLOSED ->
-          json.writeNumberField("session", ((Reply.SessionClosed) reply).session());
+      case SESSION_CLOSED -> {
+        Reply.SessionClosed closed = (Reply.SessionClosed) reply;
+        json.writeNumberField("session", closed.session());
+        delay(json, closed.delayMillis());
+      }
       case ATTACHED -> {
         Reply.Attached attached = (Reply.Attached) reply;
         json.writeNumberField("session", attached.session());
@@ -83,6 +86,7 @@ final class ReplyJson {
         Reply.ForceReleased force = (Reply.ForceReleased) reply;
         json.writeStringField("lock", force.lock());
         json.writeNumberField("released", force.released());
+        delay(json, force.delayMillis());
       }
       case RESIZED -> ResizedJson.write(json, (Reply.Resized) reply);
       case FORGOTTEN -> {
@@ -263,6 +267,16 @@ final class ReplyJson {
     json.writeEndObject();
   }
 
+  private static void delay(JsonGenerator json, @Nullable Long millis) throws IOException {
+    if (millis != null) {
+      json.writeNumberField("delayMillis", millis);
+    }
+  }
+
+  private static @Nullable Long takeDelay(JsonFields fields) {
+    return fields.has("delayMillis") ? Long.valueOf(optional(fields, "delayMillis")) : null;
+  }
+
   private static void holder(JsonGenerator json, Holder holder) throws IOException {
     json.writeNumberField("session", holder.session());
     json.writeStringField("owner", holder.owner());
@@ -276,6 +290,7 @@ final class ReplyJson {
     }
     RequestJson.optional(json, "keptMillisLeft", holder.keptMillisLeft());
     RequestJson.flag(json, "cached", holder.cached());
+    RequestJson.flag(json, "revoked", holder.revoked());
   }
 
   private static void waiter(JsonGenerator json, Waiter waiter) throws IOException {
@@ -372,7 +387,7 @@ final class ReplyJson {
                   .map(ReplyJson::takeLost)
                   .toList(),
               optional(fields, "lostOmitted"));
-      case SESSION_CLOSED -> new Reply.SessionClosed(session(fields));
+      case SESSION_CLOSED -> new Reply.SessionClosed(session(fields), takeDelay(fields));
       case ATTACHED ->
           new Reply.Attached(
               session(fields),
@@ -456,7 +471,10 @@ final class ReplyJson {
       case CLUSTER -> ClusterJson.read(fields);
       case FORCE_RELEASED ->
           new Reply.ForceReleased(
-              fields.requiredLock("lock"), count(fields, "released"), repeated(fields));
+              fields.requiredLock("lock"),
+              count(fields, "released"),
+              repeated(fields),
+              takeDelay(fields));
       case RESIZED -> ResizedJson.read(fields, repeated(fields));
       case FORGOTTEN ->
           new Reply.Forgotten(
@@ -564,7 +582,8 @@ final class ReplyJson {
         optional(holder, "heldMillis"),
         client(holder),
         holder.optionalBoolean("cached", false),
-        optional(holder, "keptMillisLeft"));
+        optional(holder, "keptMillisLeft"),
+        holder.optionalBoolean("revoked", false));
   }
 
   static Waiter takeWaiter(JsonFields waiter) {

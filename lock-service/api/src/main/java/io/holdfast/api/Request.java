@@ -89,6 +89,11 @@ public sealed interface Request {
     return this;
   }
 
+  /** The same request without the optional fields of {@link Feature#REVOCATION_DELAY}. */
+  default Request withoutRevocationDelay() {
+    return this;
+  }
+
   /** The same request without the fields of {@link Feature#CACHING}. */
   default Request withoutCaching() {
     return this;
@@ -141,8 +146,24 @@ public sealed interface Request {
     }
   }
 
-  /** Ends a session; what it holds is free, what it waits for is withdrawn. */
-  record CloseSession(long session) implements Request {
+  /**
+   * Ends a session; what it holds is free, what it waits for is withdrawn.
+   *
+   * @param revoke whether it is another client's session, whose holds then end as by {@link
+   *     ForceRelease}. That is implied for the session of another principal
+   * @param now as in {@link ForceRelease}
+   */
+  record CloseSession(long session, boolean revoke, boolean now) implements Request {
+    /** A client's close of its own session. */
+    public CloseSession(long session) {
+      this(session, false, false);
+    }
+
+    @Override
+    public Request withoutRevocationDelay() {
+      return new CloseSession(session);
+    }
+
     @Override
     public Op op() {
       return Op.CLOSE_SESSION;
@@ -461,6 +482,9 @@ public sealed interface Request {
    * @param outcome of the run, if the hold has a period, and otherwise ignored; null counts as
    *     {@link RunOutcome#FAILED}
    * @param exitCode of the run's command, only with an outcome; or null
+   * @param workEnded whether no work runs under the hold any more. If it was revoked, the release
+   *     is refused as usual, but frees the lock
+   * @param maxHold whether the client ended the hold at its maximum hold time
    */
   record Release(
       long session,
@@ -471,8 +495,35 @@ public sealed interface Request {
       long token,
       long keepMillis,
       @Nullable RunOutcome outcome,
-      @Nullable Integer exitCode)
+      @Nullable Integer exitCode,
+      boolean workEnded,
+      boolean maxHold)
       implements Request {
+    /** A release that does not say why it is sent. */
+    public Release(
+        long session,
+        @Nullable RequestId requestId,
+        long acknowledgedBelow,
+        String lock,
+        String owner,
+        long token,
+        long keepMillis,
+        @Nullable RunOutcome outcome,
+        @Nullable Integer exitCode) {
+      this(
+          session,
+          requestId,
+          acknowledgedBelow,
+          lock,
+          owner,
+          token,
+          keepMillis,
+          outcome,
+          exitCode,
+          false,
+          false);
+    }
+
     /** A release that reports no exit code. */
     public Release(
         long session,
@@ -512,7 +563,23 @@ public sealed interface Request {
     @Override
     public Request identified(RequestId id, long acknowledged) {
       return new Release(
-          session, id, acknowledged, lock, owner, token, keepMillis, outcome, exitCode);
+          session,
+          id,
+          acknowledged,
+          lock,
+          owner,
+          token,
+          keepMillis,
+          outcome,
+          exitCode,
+          workEnded,
+          maxHold);
+    }
+
+    @Override
+    public Release withoutRevocationDelay() {
+      return new Release(
+          session, requestId, acknowledgedBelow, lock, owner, token, keepMillis, outcome, exitCode);
     }
 
     @Override
@@ -654,11 +721,26 @@ public sealed interface Request {
   }
 
   /**
-   * Takes a lock from its holders.
+   * Takes a lock from its holders. Each hold is revoked at once, and keeps the lock for the TTL of
+   * its session, or until a {@link Release} says that its work has ended.
    *
    * @param requestId makes a retry take effect once
+   * @param token of the only hold to revoke, which must exist; 0 for all holds
+   * @param now whether to free the lock at once, although work may still run under it
    */
-  record ForceRelease(String lock, @Nullable RequestId requestId) implements Request {
+  record ForceRelease(String lock, @Nullable RequestId requestId, long token, boolean now)
+      implements Request {
+    /** Revokes all holds, with the delay. */
+    public ForceRelease(String lock, @Nullable RequestId requestId) {
+      this(lock, requestId, 0, false);
+    }
+
+    /** The token stays: without it, the request could revoke a successor. */
+    @Override
+    public Request withoutRevocationDelay() {
+      return new ForceRelease(lock, requestId, token, false);
+    }
+
     @Override
     public Op op() {
       return Op.FORCE_RELEASE;
@@ -666,7 +748,7 @@ public sealed interface Request {
 
     @Override
     public Request identified(RequestId id, long acknowledged) {
-      return new ForceRelease(lock, id);
+      return new ForceRelease(lock, id, token, now);
     }
   }
 

@@ -14,8 +14,12 @@ final class RequestJson {
       case HELLO -> hello(json, (Request.Hello) request);
       case OPEN_SESSION -> openSession(json, (Request.OpenSession) request);
       case KEEP_ALIVE -> json.writeNumberField("session", ((Request.KeepAlive) request).session());
-      case CLOSE_SESSION ->
-          json.writeNumberField("session", ((Request.CloseSession) request).session());
+      case CLOSE_SESSION -> {
+        Request.CloseSession close = (Request.CloseSession) request;
+        json.writeNumberField("session", close.session());
+        flag(json, "revoke", close.revoke());
+        flag(json, "now", close.now());
+      }
       case ATTACH -> json.writeNumberField("session", ((Request.Attach) request).session());
       case ACQUIRE -> acquire(json, (Request.Acquire) request);
       case ACQUIRE_ALL -> acquireAll(json, (Request.AcquireAll) request);
@@ -167,6 +171,8 @@ final class RequestJson {
     if (release.exitCode() != null) {
       json.writeNumberField("exitCode", release.exitCode());
     }
+    flag(json, "workEnded", release.workEnded());
+    flag(json, "maxHold", release.maxHold());
   }
 
   private static void cancelWait(JsonGenerator json, Request.CancelWait cancel) throws IOException {
@@ -227,6 +233,8 @@ final class RequestJson {
       throws IOException {
     json.writeStringField("lock", force.lock());
     requestId(json, force.requestId());
+    optional(json, "token", force.token());
+    flag(json, "now", force.now());
   }
 
   private static void resize(JsonGenerator json, Request.Resize resize) throws IOException {
@@ -290,7 +298,11 @@ final class RequestJson {
               fields.requiredLong("ttlMillis", Limits.TTL_MILLIS_MIN, Limits.TTL_MILLIS_MAX),
               fields.optionalName("owner", Limits.SESSION_OWNER_BYTES_MAX, ""));
       case KEEP_ALIVE -> new Request.KeepAlive(session(fields));
-      case CLOSE_SESSION -> new Request.CloseSession(session(fields));
+      case CLOSE_SESSION ->
+          new Request.CloseSession(
+              session(fields),
+              fields.optionalBoolean("revoke", false),
+              fields.optionalBoolean("now", false));
       case ATTACH -> new Request.Attach(session(fields));
       case ACQUIRE -> takeAcquire(fields, stream);
       case ACQUIRE_ALL ->
@@ -315,7 +327,9 @@ final class RequestJson {
               token(fields),
               fields.optionalLong("keepMillis", 0, Limits.KEEP_MILLIS_MAX, 0),
               PeriodJson.takeReported(fields),
-              PeriodJson.takeExitCode(fields));
+              PeriodJson.takeExitCode(fields),
+              fields.optionalBoolean("workEnded", false),
+              fields.optionalBoolean("maxHold", false));
       case CANCEL_WAIT ->
           new Request.CancelWait(session(fields), fields.requiredRequestId("requestId"));
       case PUBLISH ->
@@ -338,7 +352,11 @@ final class RequestJson {
       case UNWATCH -> new Request.Unwatch(fields.requiredLong("watch", 1, Long.MAX_VALUE));
       case CLUSTER -> new Request.Cluster();
       case FORCE_RELEASE ->
-          new Request.ForceRelease(fields.requiredLock("lock"), requestId(fields));
+          new Request.ForceRelease(
+              fields.requiredLock("lock"),
+              requestId(fields),
+              fields.optionalLong("token", 1, Long.MAX_VALUE, 0),
+              fields.optionalBoolean("now", false));
       case RESIZE ->
           new Request.Resize(
               fields.requiredLock("lock"),

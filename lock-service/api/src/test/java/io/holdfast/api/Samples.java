@@ -89,6 +89,10 @@ final class Samples {
           new Request.Cluster(),
           new Request.ForceRelease("orders/42", null),
           new Request.ForceRelease("orders/42", RequestId.of("f")),
+          new Request.ForceRelease("orders/42", RequestId.of("f"), 7, true),
+          new Request.CloseSession(7, true, true),
+          new Request.Release(
+              7, RequestId.of(3), 0, "orders/42", "main", 7, 0, null, null, true, true),
           new Request.Forget("orders/42"),
           new Request.Resize("pools/db", 8, null),
           new Request.Resize("pools/db", 8, RequestId.of("r")),

@@ -106,7 +106,7 @@ class GivingUpTest {
     command.awaitExit();
     assertThat(command.output()).isEmpty();
     assertThat(state().waiters()).singleElement().matches(it -> it.owner().equals("other"));
-    admin.endSession(holder, null);
+    admin.closeSession(holder);
     assertThat(other.awaitExit()).isZero();
     assertThat(holdersOf(lock + "/other")).containsExactly(given);
   }
@@ -114,7 +114,7 @@ class GivingUpTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGrantThatCannotBePrintedIsReleased(boolean inGivenSession) throws Exception {
-    admin.endSession(holder, null);
+    admin.closeSession(holder);
 
     Process command =
         CommandProcess.builder(line(ACQUIRE + (inGivenSession ? " --session=" + given : "")))
@@ -167,7 +167,7 @@ class GivingUpTest {
       cluster.startAll();
       cluster.awaitReady(TIMEOUT);
     }
-    admin.endSession(holder, null);
+    admin.closeSession(holder);
     assertThat(holdersOf(lock)).hasSize(1);
 
     for (CommandProcess command : started) {

@@ -67,7 +67,7 @@ class HistoryTest {
     Instant start = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     admin.release(lock, hold(lock, "polite", HOUR, 0), "main", 1);
     hold(lock, "paused", Duration.ofSeconds(3), 0);
-    admin.endSession(hold(lock, "leaving", HOUR, 0), null);
+    admin.closeSession(hold(lock, "leaving", HOUR, 0));
     long slow = hold(lock, "slow", Duration.ofSeconds(5), 1);
     await("the maximum hold")
         .until(
@@ -75,7 +75,7 @@ class HistoryTest {
                 admin.keepAlive(slow).reply() != null
                     && admin.lock(lock).reply().holders().isEmpty());
     hold(lock, "stuck", HOUR, 0);
-    admin.forceRelease(lock, null);
+    admin.forceRelease(lock, null, true, null);
     long keeper = hold(lock, "keeping", HOUR, 0);
     post(lock + "/release", "{'session':%d,'token':6,'keepMillis':1}".formatted(keeper));
     hold(lock, "working", HOUR, 0);

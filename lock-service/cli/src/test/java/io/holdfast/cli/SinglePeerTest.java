@@ -191,7 +191,7 @@ class SinglePeerTest {
                   new AdminClient.Acquire(
                       "job", session, UUID.randomUUID(), "main", 0, LockMode.EXCLUSIVE, 0))
               .reply();
-      admin.endSession(session, null);
+      admin.closeSession(session);
       return ((Reply.Granted) reply).token();
     }
   }

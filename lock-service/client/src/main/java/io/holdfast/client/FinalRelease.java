@@ -38,6 +38,7 @@ final class FinalRelease {
    */
   FinalRelease(List<Lease> leases, Duration keepFor) {
     calls = leases.get(0).calls();
+    leases.forEach(Lease::finished);
     keeps = !keepFor.isZero() && leases.stream().allMatch(it -> it.stands() || it.isReleased());
     parts =
         leases.stream()

@@ -4,6 +4,7 @@ import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.internal.ClientCore;
+import io.holdfast.client.internal.ClientLog;
 import io.holdfast.client.internal.CoreListener;
 import io.holdfast.client.internal.CoreSettings;
 import io.holdfast.client.internal.Credentials;
@@ -13,6 +14,7 @@ import io.holdfast.client.internal.SessionCore;
 import io.holdfast.client.internal.net.NioRuntime;
 import io.holdfast.client.spi.ClientRuntime;
 import io.holdfast.client.spi.Connector;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -220,14 +222,35 @@ public final class HoldfastClient implements AutoCloseable {
   }
 
   /**
-   * Takes a lock from its holders; the next in the queue get it. An administrator's tool.
+   * Revokes all holds of a lock. Their leases are lost at once. The next waiter gets the lock when
+   * the holders report that their work has ended, or after the TTL of their sessions. Needs the
+   * admin permission.
    *
    * @return number of holds taken away
    */
   public int forceRelease(String lock) throws InterruptedException {
+    return forceRelease(lock, Force.ALL).holds();
+  }
+
+  /**
+   * As {@link #forceRelease(String)}, for one hold or without the delay.
+   *
+   * @throws NotHolderException if it names a token that does not hold the lock
+   * @throws InvalidRequestException if it names a token, and a peer of the cluster is too old
+   */
+  public Force.Result forceRelease(String lock, Force force) throws InterruptedException {
     DistributedLock.requireName(lock);
-    Reply reply = calls.<Reply>await(completion -> calls.core().forceRelease(lock, completion));
-    return ((Reply.ForceReleased) reply).released();
+    Reply.ForceReleased reply =
+        (Reply.ForceReleased)
+            calls.<Reply>await(
+                completion ->
+                    calls.core().forceRelease(lock, force.token(), force.isNow(), completion));
+    Long delayMillis = reply.delayMillis();
+    if (delayMillis == null && !force.isNow()) {
+      ClientLog.log(Level.WARNING, "lock '" + lock + "' was " + Reply.ForceReleased.NO_DELAY, null);
+    }
+    return new Force.Result(
+        reply.released(), Duration.ofMillis(delayMillis == null ? 0 : delayMillis));
   }
 
   /**

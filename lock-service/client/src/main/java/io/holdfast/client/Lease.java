@@ -58,6 +58,11 @@ public final class Lease implements AutoCloseable {
   /** Whether it was released after its loss. Inside the core. */
   private boolean leftLost;
 
+  /** Whether its work is known to have ended, and whether its hold has counted that. */
+  private volatile boolean finished;
+
+  private boolean finishCounted;
+
   /** If the hold belongs to a term, a release of this lease only asks that term to end. */
   private final @Nullable Runnable endTerm;
 
@@ -374,7 +379,8 @@ public final class Lease implements AutoCloseable {
   /**
    * Releases the lock at the end of its work, as {@link DistributedLock#run} does. For frameworks.
    * It waits as {@link #close()} does, or for the request timeout if it keeps the lock. A release
-   * without an answer is no failure, and is retried in the background.
+   * without an answer is no failure, and is retried in the background. After a forced release, it
+   * lets the next waiter in, so call it only when the work has ended.
    *
    * @param keepFor see {@link DistributedLock#keepFor}; zero frees the lock
    * @throws LeaseLostException if the lease is invalid now, or the service reports its loss
@@ -554,6 +560,10 @@ public final class Lease implements AutoCloseable {
       leftLost = true;
       core.leaveLost();
     }
+    if (finished && !finishCounted && core instanceof LeaseCore hold) {
+      finishCounted = true;
+      hold.userFinished();
+    }
     endWork();
     lapsed = !core.stands();
     RunOutcome report = core.attempt() == null ? null : reportOf(outcome);
@@ -579,6 +589,11 @@ public final class Lease implements AutoCloseable {
     return failure.kind() == CallFailure.Kind.SESSION_LOST
         && core.session().hasEndedLocally()
         && core.attempt() == null;
+  }
+
+  /** Its work has ended, so its next release also frees a lock that was revoked from it. */
+  void finished() {
+    finished = true;
   }
 
   boolean hasLapsed() {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     by their index
  * @param client how the client of the hold concerned describes itself, shortened
  * @param cause why the hold has {@linkplain Type#EXPIRED expired}, or that it was released only at
- *     its maximum hold time
+ *     its maximum hold time, or that a hold which was revoked earlier has stopped keeping the lock
  */
 public record LockChange(
     long index,

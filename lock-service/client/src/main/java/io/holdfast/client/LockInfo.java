@@ -38,7 +38,8 @@ public record LockInfo(
    * @param owner the name it asked under
    * @param permits permits held of a semaphore, otherwise 1
    * @param heldFor for how long at least: since the answering peer saw the grant
-   * @param kept whether the holder is done and only asked that the lock stay taken for a time
+   * @param kept whether the hold has ended and the lock only stays taken for a time: as its holder
+   *     asked, or after a forced release
    * @param cached whether its client keeps it between uses; the service does not know whether it is
    *     in use
    */

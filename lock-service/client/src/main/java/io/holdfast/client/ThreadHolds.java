@@ -68,6 +68,7 @@ final class ThreadHolds {
       return null;
     }
     holds.remove(key);
+    hold.lease.finished();
     return hold.lease;
   }
 

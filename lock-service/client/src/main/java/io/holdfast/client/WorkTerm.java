@@ -246,6 +246,7 @@ final class WorkTerm {
       last = started;
     }
     if (last == null) {
+      hold.finished();
       release(how.next());
     } else {
       stopper.execute(() -> stop(last, how));
@@ -267,6 +268,8 @@ final class WorkTerm {
             (done, thrown) -> {
               if (thrown != null) {
                 log(Level.ERROR, "failed to stop, and may overlap with the next leader's", thrown);
+              } else {
+                hold.finished();
               }
               release(thrown == null ? how.next() : Next.BACK_OFF);
             });

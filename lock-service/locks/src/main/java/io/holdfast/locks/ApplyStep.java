@@ -186,10 +186,28 @@ final class ApplyStep {
 
   /** Ends the hold; the caller then gives the lock to the next waiters. */
   void free(Hold hold, FreeCause cause) {
-    LockRecord lock = hold.lock;
-    state.change(lock);
+    state.change(hold.lock);
     state.change(hold.session);
     state.unlink(hold);
+    reportEnd(hold, hold.revoked ? FreeCause.DELAY_ENDED : cause);
+  }
+
+  /**
+   * Ends the hold for its client, but keeps the lock for the TTL of its session. A client trusts
+   * its lease for less than a TTL after it sent a keep-alive, and any keep-alive that is answered
+   * from now on reports the loss. So no lease is valid when the delay ends.
+   */
+  void revoke(Hold hold, FreeCause cause) {
+    state.change(hold.lock);
+    state.change(hold.session);
+    reportEnd(hold, cause);
+    state.keep(hold, hold.session.ttlMillis);
+    state.markRevoked(hold);
+    emit(new LockEvent.HoldTimed(index, hold.timed()));
+  }
+
+  private void reportEnd(Hold hold, FreeCause cause) {
+    LockRecord lock = hold.lock;
     if (cause == FreeCause.FORCED) {
       state.noteLost(hold, Event.Revocation.FORCED);
     } else if (cause == FreeCause.HOLD_EXPIRED) {

@@ -38,6 +38,12 @@ final class Hold {
    */
   boolean cached;
 
+  /**
+   * Whether an administrator has revoked it. It then has a keeper, and only keeps others out while
+   * the work of its client may still run.
+   */
+  boolean revoked;
+
   @Nullable Hold previousOfLock;
   @Nullable Hold nextOfLock;
 
@@ -72,7 +78,9 @@ final class Hold {
         session.isKeeper(),
         0,
         "",
-        cached);
+        cached,
+        0,
+        revoked);
   }
 
   boolean isRecalled() {

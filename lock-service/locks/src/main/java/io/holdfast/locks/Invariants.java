@@ -226,6 +226,7 @@ final class Invariants {
       require(hold.value == null || hold.mode.lockMode().isAlone(), "a shared value: ", lock.name);
       require(lock.holdOf(new FencingToken(hold.token)) == hold, "a token of lock ", lock.name);
       require(hold.endsAfterMillis > 0 == state.timed.contains(hold), "its end: ", lock.name);
+      require(!hold.revoked || hold.session.isKeeper(), "a revoked hold is in use: ", lock.name);
       bytes += Weight.of(hold);
       use(hold.session.account, 0, 0, Weight.of(hold));
       kept += hold.session.isKeeper() ? 1 : 0;

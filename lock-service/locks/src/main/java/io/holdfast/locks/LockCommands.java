@@ -89,7 +89,20 @@ final class LockCommands {
   }
 
   CommandResult release(Command.Release release) {
+    if (release.workEnded()) {
+      endDelay(release);
+    }
     return once(release.request(), release, (session, unused) -> release(release, session));
+  }
+
+  /** Needs no live session, and no remembered answer: a token is granted once. */
+  private void endDelay(Command.Release release) {
+    LockRecord lock = step.state().locks.get(release.lock());
+    Hold hold = lock == null ? null : lock.holdOf(release.token());
+    if (hold != null && hold.revoked && hold.session.id == release.request().session()) {
+      step.free(hold, FreeCause.DELAY_ENDED);
+      step.handOver(hold.lock);
+    }
   }
 
   private CommandResult release(Command.Release release, SessionRecord session) {
@@ -108,7 +121,7 @@ final class LockCommands {
       RetryDelay.endIfLaterPeriodWaits(step, hold.lock);
       return new CommandResult.Released(release.lock(), release.token());
     }
-    step.free(hold, FreeCause.RELEASED);
+    step.free(hold, release.maxHold() ? FreeCause.RELEASED_AT_MAX_HOLD : FreeCause.RELEASED);
     step.handOver(hold.lock);
     return new CommandResult.Released(release.lock(), release.token());
   }
@@ -176,20 +189,32 @@ final class LockCommands {
   }
 
   CommandResult forceRelease(Command.ForceRelease force) {
-    return once(force.nonce(), () -> takeFromHolders(force.lock()));
+    return once(force.nonce(), () -> takeFromHolders(force));
   }
 
-  private CommandResult takeFromHolders(LockName name) {
-    LockRecord lock = step.state().locks.get(name);
+  private CommandResult takeFromHolders(Command.ForceRelease force) {
+    LockRecord lock = step.state().locks.get(force.lock());
     List<Hold> holds = new ArrayList<>();
     for (Hold hold = lock == null ? null : lock.firstHold; hold != null; hold = hold.nextOfLock) {
-      holds.add(hold);
+      if (force.token() == null || force.token().value() == hold.token) {
+        holds.add(hold);
+      }
     }
-    holds.forEach(hold -> step.free(hold, FreeCause.FORCED));
+    if (force.token() != null && holds.isEmpty()) {
+      return notHolder(force.lock(), force.token());
+    }
+    holds.removeIf(hold -> force.delayed() && hold.revoked);
+    for (Hold hold : holds) {
+      if (force.delayed() && !hold.session.isKeeper()) {
+        step.revoke(hold, FreeCause.FORCED);
+      } else {
+        step.free(hold, FreeCause.FORCED);
+      }
+    }
     if (lock != null) {
       step.handOver(lock);
     }
-    return new CommandResult.ForceReleased(name, holds.size());
+    return new CommandResult.ForceReleased(force.lock(), holds.size());
   }
 
   CommandResult resize(Command.Resize resize) {

@@ -75,6 +75,16 @@ public final class LockQueries {
     return hold != null && hold.session.isKeeper() ? hold.session.metadata : "";
   }
 
+  /** The longest delay, in full, of the lock's revoked holds; 0 if it has none. */
+  public long delayMillis(LockName name) {
+    LockRecord lock = step.state().locks.get(name);
+    long longest = 0;
+    for (Hold hold = lock == null ? null : lock.firstHold; hold != null; hold = hold.nextOfLock) {
+      longest = Math.max(longest, hold.revoked ? hold.endsAfterMillis : 0);
+    }
+    return longest;
+  }
+
   /** Whether the token is that of a current holder of the lock. */
   public boolean isCurrent(LockName name, FencingToken token) {
     LockRecord lock = step.state().locks.get(name);

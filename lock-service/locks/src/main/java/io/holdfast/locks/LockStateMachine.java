@@ -108,7 +108,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   private CommandResult run(EntryId id, Command command) {
     return switch (command.kind()) {
       case OPEN_SESSION -> sessionCommands.open((Command.OpenSession) command);
-      case CLOSE_SESSION -> sessionCommands.close(((Command.CloseSession) command).session());
+      case CLOSE_SESSION -> sessionCommands.close((Command.CloseSession) command);
       case EXPIRE_SESSIONS -> sessionCommands.expire((Command.ExpireSessions) command, id.term());
       case ACQUIRE -> lockCommands.acquire((Command.Acquire) command);
       case ACQUIRE_ALL -> lockCommands.acquireAll((Command.AcquireAll) command);

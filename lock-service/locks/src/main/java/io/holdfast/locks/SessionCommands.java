@@ -58,16 +58,24 @@ final class SessionCommands {
     return new CommandResult.SessionOpened(step.index(), ttlMillis);
   }
 
-  CommandResult close(long id) {
+  CommandResult close(Command.CloseSession close) {
     State state = step.state();
+    long id = close.session();
     SessionRecord session = state.sessions.get(id);
+    if (session != null) {
+      end(List.of(session), SessionEnd.CLOSED, close.closing() == Command.Closing.DELAYED);
+    }
+    if (close.closing() == Command.Closing.NOW) {
+      List<Hold> revoked = state.revokedOf(id);
+      revoked.forEach(hold -> step.free(hold, FreeCause.DELAY_ENDED));
+      step.handOver(revoked.stream().map(hold -> hold.lock).toList());
+    }
     if (session == null) {
       EndedSessions.Ended ended = state.ended.get(id);
       return ended != null && ended.reason() == SessionEnd.CLOSED
           ? new CommandResult.SessionClosed(id)
           : state.absent(id);
     }
-    end(List.of(session), SessionEnd.CLOSED);
     return new CommandResult.SessionClosed(id);
   }
 
@@ -84,15 +92,17 @@ final class SessionCommands {
         ids.add(id);
       }
     }
-    end(live, SessionEnd.EXPIRED);
+    end(live, SessionEnd.EXPIRED, false);
     return new CommandResult.SessionsExpired(ids);
   }
 
   /**
    * Ends all of them first, so that no lock goes to a waiter whose session ends in the same step.
    * Then gives the locks to the next waiters, in the order of names.
+   *
+   * @param delayed whether their holds are {@linkplain ApplyStep#revoke revoked}
    */
-  private void end(List<SessionRecord> sessions, SessionEnd reason) {
+  private void end(List<SessionRecord> sessions, SessionEnd reason, boolean delayed) {
     TreeSet<LockRecord> affected = new TreeSet<>(Comparator.comparing(lock -> lock.name));
     FreeCause cause = reason == SessionEnd.CLOSED ? FreeCause.CLOSED : FreeCause.EXPIRED;
     for (SessionRecord session : sessions) {
@@ -103,7 +113,11 @@ final class SessionCommands {
         }
       }
       for (Hold hold : session.holdsByLock()) {
-        step.free(hold, cause);
+        if (delayed) {
+          step.revoke(hold, cause);
+        } else {
+          step.free(hold, cause);
+        }
         affected.add(hold.lock);
       }
       step.state().removeSession(session, reason);

@@ -76,6 +76,17 @@ public final class SessionQueries {
     return Optional.ofNullable(live).map(session -> session.id);
   }
 
+  /** The principal of a session that has ended, while that is remembered. */
+  public Optional<String> principalOfEnded(long id) {
+    return Optional.ofNullable(step.state().ended.get(id)).map(ended -> ended.nonce().principal());
+  }
+
+  /** The delay, in full, of the revoked holds of a live or ended session; 0 if it has none. */
+  public long delayMillis(long session) {
+    List<Hold> revoked = step.state().revokedOf(session);
+    return revoked.isEmpty() ? 0 : revoked.get(0).endsAfterMillis;
+  }
+
   /** Why the session ended, while it is remembered; also empty if it lives. */
   public Optional<SessionEnd> sessionEnd(long id) {
     return Optional.ofNullable(step.state().ended.get(id)).map(EndedSessions.Ended::reason);

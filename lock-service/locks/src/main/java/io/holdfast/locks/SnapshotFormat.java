@@ -161,6 +161,9 @@ final class SnapshotFormat {
       if (Feature.CACHING.isIn(level)) {
         out.flag(hold.cached);
       }
+      if (Feature.REVOCATION_DELAY.isIn(level) && hold.session.isKeeper()) {
+        out.flag(hold.revoked);
+      }
     }
     if (Feature.PERIODS.isIn(level)) {
       JobCodec.write(out, lock.job);

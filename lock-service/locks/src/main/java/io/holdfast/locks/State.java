@@ -67,6 +67,9 @@ final class State {
   /** Holds that end by themselves. */
   final TreeSet<Hold> timed = new TreeSet<>(HoldsByAge.ORDER);
 
+  /** The {@linkplain Hold#revoked revoked} holds, by the session that had them; never iterated. */
+  private final Map<Long, Set<Hold>> revoked = new LinkedHashMap<>();
+
   final HoldsByAge holdsByAge = new HoldsByAge();
 
   /** Locks with a queue, by the time since when they have one. Other peers may differ. */
@@ -366,6 +369,9 @@ final class State {
     if (hold.endsAfterMillis > 0) {
       timed.add(hold);
     }
+    if (hold.revoked) {
+      markRevoked(hold);
+    }
   }
 
   void unlink(Hold hold) {
@@ -378,6 +384,10 @@ final class State {
     count(hold.session, hold.lock, -1, 0);
     if (hold.endsAfterMillis > 0) {
       timed.remove(hold);
+    }
+    if (hold.revoked) {
+      revoked.computeIfPresent(
+          hold.session.id, (id, holds) -> holds.remove(hold) && holds.isEmpty() ? null : holds);
     }
     holdEnded(hold.session, hold);
   }
@@ -401,6 +411,16 @@ final class State {
     hold.start = time.start();
     hold.session.addHold(hold);
     timed.add(hold);
+  }
+
+  void markRevoked(Hold kept) {
+    kept.revoked = true;
+    revoked.computeIfAbsent(kept.session.id, id -> new TreeSet<>(HoldsByAge.ORDER)).add(kept);
+  }
+
+  /** The revoked holds of a session, which may have ended; the oldest first. */
+  List<Hold> revokedOf(long session) {
+    return List.copyOf(revoked.getOrDefault(session, Set.of()));
   }
 
   void publish(Hold hold, @Nullable LockValue value) {

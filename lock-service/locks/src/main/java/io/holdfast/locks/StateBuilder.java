@@ -319,6 +319,7 @@ final class StateBuilder {
     hold.start = endsAfterMillis > 0 ? start(in) : null;
     hold.cached = Feature.CACHING.isIn(state.level) && in.flag("cached");
 
+    hold.revoked = kept && Feature.REVOCATION_DELAY.isIn(state.level) && in.flag("revoked");
     state.link(hold);
     holdsByAge.add(hold);
   }

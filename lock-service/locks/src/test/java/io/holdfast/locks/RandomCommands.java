@@ -118,11 +118,12 @@ public final class RandomCommands {
     } else if (dice < 920) {
       return open(machine);
     } else if (dice < 945) {
-      return new Command.CloseSession(session());
+      return new Command.CloseSession(
+          session(), Command.Closing.values()[isActive() ? random.nextInt(3) : 0]);
     } else if (dice < 965) {
       return expire(term);
     } else if (dice < 975) {
-      return new Command.ForceRelease("n" + random.nextInt(30), lock());
+      return force(machine);
     } else if (dice < 990) {
       return new Command.Forget(lock());
     } else if (dice < 998) {
@@ -203,6 +204,22 @@ public final class RandomCommands {
 
   /** Usually a lock that is held, sometimes any lock. */
   private Command release(LockStateMachine machine) {
+    List<TimedHold> kept = machine.timers().timedHolds().stream().filter(TimedHold::kept).toList();
+    if (!kept.isEmpty() && random.nextInt(4) == 0) {
+      TimedHold one = kept.get(random.nextInt(kept.size()));
+      Request request =
+          new Request(random.nextInt(4) == 0 ? session() : one.session(), requestId(), 0);
+      return new Command.Release(
+          request,
+          one.hold().lock(),
+          owner(),
+          one.hold().token(),
+          0,
+          null,
+          null,
+          random.nextBoolean(),
+          false);
+    }
     long session = session();
     List<HoldView> held = machine.sessions().holds(session);
     if (held.isEmpty() || random.nextInt(10) == 0) {
@@ -214,7 +231,22 @@ public final class RandomCommands {
         one.lock(),
         one.holder().owner(),
         one.holder().token(),
-        keepMillis());
+        keepMillis(),
+        null,
+        null,
+        isActive() && random.nextBoolean(),
+        isActive() && random.nextInt(4) == 0);
+  }
+
+  private Command force(LockStateMachine machine) {
+    if (!isActive()) {
+      return new Command.ForceRelease("n" + random.nextInt(30), lock());
+    }
+    LockName lock = lock();
+    long last = machine.locks().find(lock).map(view -> view.lastToken()).orElse(0L);
+    FencingToken token =
+        random.nextInt(3) > 0 ? null : new FencingToken(Math.max(1, last - random.nextInt(2)));
+    return new Command.ForceRelease("n" + random.nextInt(100), lock, token, random.nextInt(4) > 0);
   }
 
   private Command publish(LockStateMachine machine) {

@@ -166,7 +166,7 @@ final class ReferenceModel {
     if (command instanceof Command.OpenSession open) {
       return open(open);
     } else if (command instanceof Command.CloseSession close) {
-      return close(close.session());
+      return close(close.session(), close.closing());
     } else if (command instanceof Command.ExpireSessions expire) {
       return expire(expire, term);
     } else if (command instanceof Command.Acquire acquire) {
@@ -181,6 +181,12 @@ final class ReferenceModel {
           command,
           () -> acquire(all.request(), all.owner(), all.items(), true, command, machines));
     } else if (command instanceof Command.Release release) {
+      endDelays(
+          release.request().session(),
+          held ->
+              release.workEnded()
+                  && held.lock.equals(release.lock())
+                  && held.holder.token().equals(release.token()));
       return once(release.request(), command, () -> release(release));
     } else if (command instanceof Command.Publish publish) {
       return once(publish.request(), command, () -> publish(publish));
@@ -217,7 +223,7 @@ final class ReferenceModel {
         .toString()
         .replaceAll("acknowledgedBelow=\\d+", "")
         .replaceAll("(waitMillis|holdMillis|keepMillis)=-?\\d+", "")
-        .replaceAll("actor=\\w+", "");
+        .replaceAll("(actor|workEnded|maxHold)=\\w+", "");
   }
 
   private long max(Limit limit) {
@@ -271,11 +277,31 @@ final class ReferenceModel {
     return new CommandResult.SessionOpened(index, session.ttlMillis);
   }
 
-  private CommandResult close(long id) {
+  private void endDelays(long session, Predicate<Held> which) {
+    for (Held held : List.copyOf(holds)) {
+      if (held.holder.revoked() && held.holder.session() == session && which.test(held)) {
+        free(held, FreeCause.DELAY_ENDED);
+      }
+    }
+    grantWhatCanBe();
+  }
+
+  private CommandResult close(long id, Command.Closing closing) {
+    CommandResult result = close(id, closing == Command.Closing.DELAYED);
+    endDelays(id, held -> closing == Command.Closing.NOW);
+    return result;
+  }
+
+  private CommandResult close(long id, boolean delayed) {
     if (session(id) == null) {
       boolean closedBefore =
           ended.stream().anyMatch(end -> end.id() == id && end.reason() == SessionEnd.CLOSED);
       return closedBefore ? new CommandResult.SessionClosed(id) : absent(id);
+    }
+    for (Held held : List.copyOf(holds)) {
+      if (delayed && held.isOfSession(id)) {
+        revoke(held, FreeCause.CLOSED);
+      }
     }
     end(List.of(id), SessionEnd.CLOSED);
     return new CommandResult.SessionClosed(id);
@@ -796,7 +822,9 @@ final class ReferenceModel {
   private void free(Held held, FreeCause cause) {
     holds.remove(held);
     touch(held.lock);
-    events.add(new LockEvent.Freed(index, held.lock, held.holder, cause));
+    events.add(
+        new LockEvent.Freed(
+            index, held.lock, held.holder, held.holder.revoked() ? FreeCause.DELAY_ENDED : cause));
     if (held.value != null) {
       events.add(
           new LockEvent.ValueChanged(index, held.lock, held.holder.token(), Optional.empty()));
@@ -853,15 +881,20 @@ final class ReferenceModel {
       return exceeded(Limit.TTL_CEILING_MILLIS, release.keepMillis());
     }
     if (release.keepMillis() > 0) {
-      keep(held, release.keepMillis());
+      keep(held, release.keepMillis(), false);
     } else {
-      free(held, FreeCause.RELEASED);
+      free(held, release.maxHold() ? FreeCause.RELEASED_AT_MAX_HOLD : FreeCause.RELEASED);
       grantWhatCanBe();
     }
     return new CommandResult.Released(name, release.token());
   }
 
-  private void keep(Held held, long millis) {
+  private void revoke(Held held, FreeCause cause) {
+    events.add(new LockEvent.Freed(index, held.lock, held.holder, cause));
+    keep(held, java.util.Objects.requireNonNull(session(held.holder.session())).ttlMillis, true);
+  }
+
+  private void keep(Held held, long millis, boolean revoked) {
     Holder holder = held.holder;
     held.holder =
         new Holder(
@@ -870,7 +903,12 @@ final class ReferenceModel {
             holder.token(),
             holder.mode(),
             holder.grantedAt(),
-            true);
+            true,
+            0,
+            "",
+            false,
+            0,
+            revoked);
     held.endsAfterMillis = millis;
     held.timedAt = index;
     touch(held.lock);
@@ -976,8 +1014,23 @@ final class ReferenceModel {
   }
 
   private CommandResult force(Command.ForceRelease force) {
-    List<Held> present = holders(force.lock());
-    present.forEach(held -> free(held, FreeCause.FORCED));
+    LockName name = force.lock();
+    List<Held> named =
+        holders(name).stream()
+            .filter(held -> force.token() == null || held.holder.token().equals(force.token()))
+            .toList();
+    if (force.token() != null && named.isEmpty()) {
+      return new CommandResult.NotHolder(name, force.token(), shown(name), holders(name).size());
+    }
+    List<Held> present =
+        named.stream().filter(held -> !(force.delayed() && held.holder.revoked())).toList();
+    for (Held held : present) {
+      if (force.delayed() && !held.holder.kept()) {
+        revoke(held, FreeCause.FORCED);
+      } else {
+        free(held, FreeCause.FORCED);
+      }
+    }
     grantWhatCanBe();
     return new CommandResult.ForceReleased(force.lock(), present.size());
   }
@@ -1006,7 +1059,12 @@ final class ReferenceModel {
               was.token(),
               shown(lock, was.mode()),
               was.grantedAt(),
-              was.kept());
+              was.kept(),
+              0,
+              "",
+              false,
+              0,
+              was.revoked());
     }
     int waited = queue(name).size();
     cancel(

@@ -80,6 +80,31 @@ class AuthorityTest {
   }
 
   @Test
+  void onlyItsOwnPrincipalEndsTheDelayOfAnEndedSession() {
+    HoldsOfClientsTest.activate(cluster);
+    ServiceCluster.Client client = cluster.client(cluster.follower());
+    long alices = openAs(client, "alice", "a");
+    long token =
+        ((Reply.Granted) callAs(client, "alice", ServiceCluster.acquire(alices, 1, "x", 0)))
+            .token();
+    Request workEnded =
+        new Request.Release(alices, null, 0, "x", "main", token, 0, null, null, true, false);
+    Request read = new Request.GetLock("x", false);
+
+    Reply closed = callAs(client, "ops", new Request.CloseSession(alices));
+    assertThat(((Reply.SessionClosed) closed).delayMillis()).isPositive();
+    callAs(client, "bob", workEnded);
+    callAs(client, "bob", new Request.CloseSession(alices, false, true));
+    callAs(client, "alice", new Request.CloseSession(alices));
+    assertThat(((Reply.LockState) callAs(client, "ops", read)).holders())
+        .singleElement()
+        .matches(Holder::revoked);
+
+    callAs(client, "alice", workEnded);
+    assertThat(((Reply.LockState) callAs(client, "ops", read)).holders()).isEmpty();
+  }
+
+  @Test
   void aSkipNamesTheRunOnlyToThoseWhoMayReadTheJob() {
     HoldsOfClientsTest.activate(cluster);
     ServiceCluster.Client client = cluster.client(cluster.settledLeader());
@@ -262,7 +287,8 @@ class AuthorityTest {
     for (String principal : List.of("", "alice")) {
       assertThat(callAs(client, principal, force)).isInstanceOf(Reply.Failed.class);
     }
-    assertThat(callAs(client, "ops", force)).isEqualTo(new Reply.ForceReleased("x", 1, false));
+    assertThat(callAs(client, "ops", force))
+        .isEqualTo(new Reply.ForceReleased("x", 1, false, 60_000L));
     assertThat(cluster.world.runUntil(() -> taken.size() == 3, 10_000)).isTrue();
     assertThat(taken).containsOnly("x from alice");
   }
@@ -271,7 +297,7 @@ class AuthorityTest {
   void aRevocationIsNewOnceOnEachPeerThatWasRunning() {
     ServiceCluster.Client client = cluster.client(cluster.settledLeader());
     callAs(client, "alice", ServiceCluster.acquire(openAs(client, "alice", "a"), 1, "x", 0));
-    callAs(client, "ops", new Request.ForceRelease("x", RequestId.of("force")));
+    callAs(client, "ops", new Request.ForceRelease("x", RequestId.of("force"), 0, true));
     assertTaken(3, "x from alice");
 
     ServicePeer wiped = cluster.follower();

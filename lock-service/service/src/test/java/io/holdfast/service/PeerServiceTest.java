@@ -492,9 +492,9 @@ class PeerServiceTest {
       owner.call(Reply.Granted.class, acquire(session, 2, "y", 0));
 
       long refused = stranger.sendAs("another", new Request.Attach(session));
-      owner.call(Reply.ForceReleased.class, new Request.ForceRelease("x", null));
+      owner.call(Reply.ForceReleased.class, new Request.ForceRelease("x", null, 0, true));
       stranger.await(refused);
-      owner.call(Reply.ForceReleased.class, new Request.ForceRelease("y", null));
+      owner.call(Reply.ForceReleased.class, new Request.ForceRelease("y", null, 0, true));
       cluster.world.runMillis(100);
 
       assertThat(owner.events(Event.Revoked.class))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.client.ClientClosedException;
 import io.holdfast.client.DeadlockException;
 import io.holdfast.client.DistributedLock;
+import io.holdfast.client.Force;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
@@ -222,13 +223,13 @@ class CachedLockTest {
   @Test
   void aForcedReleaseEndsTheLeaseAndEmptiesTheCache() throws Exception {
     long token = use(lock);
-    assertThat(rival.forceRelease("x")).isEqualTo(1);
+    assertThat(rival.forceRelease("x", Force.ALL.now()).holds()).isEqualTo(1);
     Lease lease = lock.acquire();
     assertThat(lease.token()).isGreaterThan(token);
     List<LossReason> losses = new ArrayList<>();
     lease.onLost(losses::add);
     CompletableFuture<Lease> next = lock.acquireAsync();
-    rival.forceRelease("x");
+    rival.forceRelease("x", Force.ALL.now());
     assertThat(losses).containsExactly(LossReason.REVOKED);
     assertThat(lease.isValid()).isFalse();
     assertThat(next).isCompletedWithValueMatching(it -> it.token() > lease.token());

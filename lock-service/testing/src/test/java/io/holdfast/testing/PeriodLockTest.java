@@ -7,6 +7,7 @@ import static io.holdfast.client.PeriodResult.Status.SUPERSEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.Force;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.InvalidRequestException;
 import io.holdfast.client.JobInfo;
@@ -283,7 +284,7 @@ class PeriodLockTest {
   @Test
   void aLeaseThatIsLostOrReleasedRecordsNoSuccessAndSaysSo() throws Exception {
     Lease lost = begin(job(one));
-    two.forceRelease(NAME);
+    two.forceRelease(NAME, Force.ALL.now());
     Lease released = begin(job(one));
     released.release();
 

@@ -2,6 +2,7 @@ package io.holdfast.cli.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Grant;
 import io.holdfast.api.JobFilter;
 import io.holdfast.api.JobRow;
@@ -78,7 +79,18 @@ public final class AdminClient {
     public static final Levels UNKNOWN = new Levels(-1, -1);
   }
 
-  record SessionsEnded(long sessions) {}
+  /**
+   * @param delayMillis as in {@link Reply.SessionClosed}; the longest of all
+   */
+  public record SessionsEnded(long sessions, @Nullable Long delayMillis) {
+    public SessionsEnded plus(SessionsEnded more) {
+      return new SessionsEnded(
+          sessions + more.sessions,
+          delayMillis == null || more.delayMillis == null
+              ? null
+              : Long.valueOf(Math.max(delayMillis, more.delayMillis)));
+    }
+  }
 
   /**
    * An acquire. Sending it again resumes the same wait.
@@ -223,14 +235,57 @@ public final class AdminClient {
     return post("/v1/sessions/" + session + "/keepalive", null, Reply.KeptAlive.class);
   }
 
-  public void endSession(long session, @Nullable String reason) throws InterruptedException {
-    delete(withReason("/v1/sessions/" + session, reason), Reply.SessionClosed.class);
+  /** Closes a session of the caller's own, whose work has ended. Its locks are free at once. */
+  public void closeSession(long session) throws InterruptedException {
+    delete("/v1/sessions/" + session, Reply.SessionClosed.class);
   }
 
-  /** Returns how many sessions were ended. */
-  public long endSessionsOf(String principal, @Nullable String reason) throws InterruptedException {
-    String path = withReason("/v1/sessions?principal=" + HttpApi.encode(principal), reason);
-    return call("DELETE", path, null, ALL_OF_A_PRINCIPAL, SessionsEnded.class).reply().sessions();
+  /**
+   * Ends another client's session.
+   *
+   * @param now as in {@link #forceRelease}
+   */
+  public SessionsEnded endSession(long session, boolean now, @Nullable String reason)
+      throws InterruptedException {
+    String path = "/v1/sessions/" + session;
+    Response<Reply.SessionClosed> closed =
+        unlessUnknown(
+            () ->
+                delete(
+                    withReason(path + (now ? "?now=true" : "?revoke=true"), reason),
+                    Reply.SessionClosed.class),
+            () -> delete(withReason(path, reason), Reply.SessionClosed.class));
+    return new SessionsEnded(1, closed.reply().delayMillis());
+  }
+
+  /** The same for all sessions of a principal. */
+  public SessionsEnded endSessionsOf(String principal, boolean now, @Nullable String reason)
+      throws InterruptedException {
+    String path = "/v1/sessions?principal=" + HttpApi.encode(principal);
+    Attempt<SessionsEnded> plain = () -> endAll(path, reason);
+    return now ? unlessUnknown(() -> endAll(path + "&now=true", reason), plain) : plain.make();
+  }
+
+  private SessionsEnded endAll(String path, @Nullable String reason) throws InterruptedException {
+    return call("DELETE", withReason(path, reason), null, ALL_OF_A_PRINCIPAL, SessionsEnded.class)
+        .reply();
+  }
+
+  private interface Attempt<T> {
+    T make() throws InterruptedException;
+  }
+
+  /** A peer of an older version does not know {@code now} and {@code revoke}, and never delays. */
+  private static <T> T unlessUnknown(Attempt<T> request, Attempt<T> withoutField)
+      throws InterruptedException {
+    try {
+      return request.make();
+    } catch (Problem problem) {
+      if (!problem.code().equals(ErrorCode.UNKNOWN_FIELD.wireName())) {
+        throw problem;
+      }
+      return withoutField.make();
+    }
   }
 
   /** Passes on every session, page by page. */
@@ -422,10 +477,23 @@ public final class AdminClient {
     return post(HttpApi.lockPath(lock) + "/release", body, Reply.Released.class);
   }
 
-  public Response<Reply.ForceReleased> forceRelease(String lock, @Nullable String reason)
+  /**
+   * Revokes holds, which keep the lock for the TTL of their sessions or until their work has ended.
+   *
+   * @param token of the only hold to revoke; null for all
+   * @param now whether to free the lock at once, although work may still run under it
+   */
+  public Response<Reply.ForceReleased> forceRelease(
+      String lock, @Nullable Long token, boolean now, @Nullable String reason)
       throws InterruptedException {
     String path = withReason(HttpApi.lockPath(lock) + "/force-release", reason);
-    return post(path, withRequestId(), Reply.ForceReleased.class);
+    ObjectNode body = token == null ? withRequestId() : withRequestId().put("token", token);
+    Attempt<Response<Reply.ForceReleased>> plain =
+        () -> post(path, body, Reply.ForceReleased.class);
+    return now
+        ? unlessUnknown(
+            () -> post(path, body.deepCopy().put("now", true), Reply.ForceReleased.class), plain)
+        : plain.make();
   }
 
   public Response<Reply.Resized> resize(String semaphore, int limit) throws InterruptedException {

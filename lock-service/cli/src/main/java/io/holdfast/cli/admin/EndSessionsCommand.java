@@ -18,12 +18,11 @@ import picocli.CommandLine.Spec;
 /** {@code holdfast end-sessions}: ends sessions of any client. */
 @Command(
     name = "end-sessions",
-    description = "End sessions of any client. Their locks go to the next waiters.",
+    description = "End sessions of any client. Their locks are free one session TTL later.",
     footer = {
       "",
-      "Requires the admin permission on all locks, except for the caller's own sessions by ID. The clients are notified but"
-          + " may still be working under a lock; only a resource that checks the"
-          + " fencing token rejects their late writes. 'holdfast sessions' lists"
+      "Requires the admin permission on all locks, except for the caller's own sessions by ID. Their holds are revoked as"
+          + " by force-release. 'holdfast sessions' lists"
           + " sessions with their principals.",
       "",
       "Exit codes: 0 done, 1 refused, 2 usage, 3 outcome unknown, 4 unavailable.",
@@ -35,6 +34,7 @@ import picocli.CommandLine.Spec;
 public final class EndSessionsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private Connection connection;
+  @Mixin private RevocationDelay delay;
   @Mixin private AuditReason reason;
 
   @ArgGroup(multiplicity = "1")
@@ -54,17 +54,17 @@ public final class EndSessionsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     AdminClient admin = connection.admin();
-    long ended = 0;
+    AdminClient.SessionsEnded ended = new AdminClient.SessionsEnded(0, 0L);
     if (which.principal != null) {
-      ended = admin.endSessionsOf(which.principal, reason.text());
+      ended = admin.endSessionsOf(which.principal, delay.isSkipped(), reason.text());
     } else if (which.sessions != null) {
       for (long session : which.sessions) {
-        admin.endSession(session, reason.text());
-        ended++;
+        ended = ended.plus(admin.endSession(session, delay.isSkipped(), reason.text()));
       }
     }
     PrintWriter out = spec.commandLine().getOut();
-    out.printf("ended %d session(s)%n", ended);
+    out.printf("ended %d session(s)%n", ended.sessions());
+    delay.print(out, ended.delayMillis());
     return ExitCodes.OK;
   }
 }

@@ -7,6 +7,7 @@ import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.Response;
 import java.io.IOException;
 import java.io.PrintWriter;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -16,11 +17,11 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast force-release}: takes a lock from its holder. */
 @Command(
     name = "force-release",
-    description = "Revoke a lock from its holders. The next waiter is granted it immediately.",
+    description = "Revoke a lock from its holders. The next waiter gets it one session TTL later.",
     footer = {
       "",
-      "The holder is notified but may still be working under the lock; only a"
-          + " resource that checks the fencing token rejects its late writes.",
+      "The holder loses its lease at once. The lock is free when the holder reports that its work"
+          + " has ended, or after the TTL of its session. A kept lock is free at once.",
       "",
       "Exit codes: 0 done, 1 refused, 2 usage, 3 outcome unknown, 4 unavailable.",
       "",
@@ -36,6 +37,13 @@ public final class ForceReleaseCommand extends OneCallCommand<Reply.ForceRelease
       description = "Do not prompt for confirmation.")
   private boolean yes;
 
+  @Option(
+      names = "--token",
+      paramLabel = "TOKEN",
+      description = "Revoke only the hold with this fencing token; refused if it has ended.")
+  private @Nullable Long token;
+
+  @Mixin private RevocationDelay delay;
   @Mixin private AuditReason reason;
 
   @Override
@@ -45,12 +53,13 @@ public final class ForceReleaseCommand extends OneCallCommand<Reply.ForceRelease
 
   @Override
   protected Response<Reply.ForceReleased> ask(AdminClient admin) throws InterruptedException {
-    return admin.forceRelease(lock, reason.text());
+    return admin.forceRelease(lock, token, delay.isSkipped(), reason.text());
   }
 
   @Override
   protected void print(PrintWriter out, Response<Reply.ForceReleased> answer) {
     out.printf("revoked %s from %d holder(s)%n", lock, answer.reply().released());
+    delay.print(out, answer.reply().delayMillis());
   }
 
   private boolean confirmed() throws IOException {

@@ -170,11 +170,7 @@ public final class JobsCommand implements Callable<Integer> {
       table.row(lock, "overdue", NOTHING, NOTHING, NOTHING, since, NOTHING, NOTHING);
     }
     if (holder != null && attempt.outcome() != RunOutcome.RUNNING) {
-      addUser(
-          lock,
-          holder.kept() ? "kept by" : LockUsers.heldBy(holder),
-          holder.heldMillis(),
-          LockUsers.clientOf(holder));
+      addUser(lock, LockUsers.heldBy(holder), holder.heldMillis(), LockUsers.clientOf(holder));
     }
     for (Waiter waiter : row.waiters()) {
       addUser(lock, "standby", waiter.waitedMillis(), LockUsers.clientOf(waiter.client()));

@@ -1,5 +1,6 @@
 package io.holdfast.cli.admin;
 
+import io.holdfast.api.Event;
 import io.holdfast.api.Holder;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.RecentEvents;
@@ -68,7 +69,8 @@ record LockHistory(List<Hold> holds, @Nullable Long firstIndex, @Nullable String
   }
 
   private static void add(RecentEvents.Event event, Map<Long, Hold> holds) {
-    boolean isEnd = ENDS.contains(event.type());
+    boolean isEnd =
+        ENDS.contains(event.type()) && !Event.Cause.DELAY_ENDED.wireName().equals(event.cause());
     if (event.token() == null || !(isEnd || event.type().equals("granted"))) {
       return;
     }

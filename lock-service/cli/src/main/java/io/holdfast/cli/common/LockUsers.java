@@ -23,7 +23,7 @@ public final class LockUsers {
     for (Holder holder : state.holders()) {
       table.row(
           lock,
-          holder.kept() ? "kept by" : heldBy(holder),
+          heldBy(holder),
           rounded(holder.heldMillis()),
           holder.token().value(),
           holder.session(),
@@ -62,6 +62,9 @@ public final class LockUsers {
 
   /** A cached hold may not be in use. */
   public static String heldBy(Holder holder) {
+    if (holder.kept()) {
+      return holder.revoked() ? "revoked from" : "kept by";
+    }
     return holder.cached() ? "cached by" : "held by";
   }
 

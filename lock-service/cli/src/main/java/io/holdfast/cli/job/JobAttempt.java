@@ -69,6 +69,10 @@ final class JobAttempt {
   private final AtomicBoolean lost = new AtomicBoolean();
   private volatile long startNanos;
   private volatile boolean revoked;
+
+  /** Whether the service has ended the hold or its session. */
+  private volatile boolean takenAway;
+
   private volatile boolean overdue;
   private volatile boolean working = true;
 
@@ -84,6 +88,7 @@ final class JobAttempt {
   Result run() throws InterruptedException {
     if (!awaitTimeToWork()) {
       output.say("the lease on " + lease.lock() + " was lost before the command could start");
+      endDelay();
       return result(Outcome.LOST, ExitCodes.LEASE_LOST);
     }
     startNanos = System.nanoTime();
@@ -119,6 +124,7 @@ final class JobAttempt {
     }
     output.name(job.terminated(), !lost.get() && !overdue);
     if (lost.get()) {
+      endDelay();
       return result(revoked ? Outcome.REVOKED : Outcome.LOST, ExitCodes.LEASE_LOST);
     }
     return finish(job, exitCode);
@@ -131,7 +137,11 @@ final class JobAttempt {
    */
   private boolean awaitTimeToWork() throws InterruptedException {
     CountDownLatch loss = new CountDownLatch(1);
-    lease.onLost(reason -> loss.countDown());
+    lease.onLost(
+        reason -> {
+          takenAway = isTakenAway(reason);
+          loss.countDown();
+        });
     while (deadlines.untilSigterm().isNegative() || !lease.isValid()) {
       if (loss.await(deadlines.tick().toMillis(), TimeUnit.MILLISECONDS)) {
         return false;
@@ -305,12 +315,28 @@ final class JobAttempt {
     if (reason == LossReason.REVOKED) {
       revoked = true;
     }
-    if (revoked || reason == LossReason.SESSION_ENDED) {
+    if (isTakenAway(reason)) {
+      takenAway = true;
       deadlines.lift();
     }
     if (working && !lost.getAndSet(true)) {
       output.say("the lease on " + lease.lock() + " is lost (" + reason + "); ending the command");
       end(job);
+    }
+  }
+
+  private static boolean isTakenAway(LossReason reason) {
+    return reason == LossReason.REVOKED || reason == LossReason.SESSION_ENDED;
+  }
+
+  /** No process of the job is left, so a revoked hold need not keep the next waiter out. */
+  private void endDelay() {
+    if (takenAway) {
+      try {
+        lease.finish(Duration.ZERO);
+      } catch (HoldfastException expected) {
+        // It reports the loss, which is known.
+      }
     }
   }
 

@@ -188,7 +188,8 @@ final class JobRunner {
           "session %d was not closed, so it may block %s until its TTL has passed"
               .formatted(session, lock);
       output.sayNow(
-          CleanUp.advice(problem, connection.commandLine("end-sessions", Long.toString(session))));
+          CleanUp.advice(
+              problem, connection.commandLine("end-sessions", "--now", Long.toString(session))));
     }
   }
 

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
           + " SIGINT and SIGHUP. If the cluster does not confirm that within 5s, it prints a command"
           + " that cleans up. SIGKILL leaves the request queued, and its grant then blocks the lock"
           + " until the session ends: 'holdfast locks LOCK' shows that session, and 'holdfast"
-          + " end-sessions' ends it.",
+          + " end-sessions --now' ends it.",
       "",
       "Exit codes: 0 granted, 1 busy or refused, 2 usage, 3 outcome unknown, 4 unavailable. After"
           + " signal N it dies of that signal, which a shell reports as 128 + N.",

@@ -162,7 +162,7 @@ final class PendingAcquire {
 
   private static void close(AdminClient admin, long session) throws InterruptedException {
     try {
-      admin.endSession(session, null);
+      admin.closeSession(session);
     } catch (Problem problem) {
       if (!problem.code().equals("session-expired")) {
         throw problem;
@@ -174,7 +174,7 @@ final class PendingAcquire {
     String session = Long.toString(acquire.session());
     String command =
         hasOwnSession
-            ? connection.commandLine("end-sessions", session)
+            ? connection.commandLine("end-sessions", "--now", session)
             : WithdrawCommand.commandLine(acquire, connection);
     String problem =
         "the request for %s was not withdrawn (%s), and may still be granted to session %s"

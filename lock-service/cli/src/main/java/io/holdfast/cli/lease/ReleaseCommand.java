@@ -51,7 +51,7 @@ public final class ReleaseCommand extends OneCallCommand<Reply.Released> {
   protected Response<Reply.Released> ask(AdminClient admin) throws InterruptedException {
     Response<Reply.Released> answer = admin.release(lock, session, owner, token);
     if (closeSession) {
-      admin.endSession(session, null);
+      admin.closeSession(session);
     }
     return answer;
   }

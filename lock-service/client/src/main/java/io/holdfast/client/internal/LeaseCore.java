@@ -62,6 +62,14 @@ public final class LeaseCore implements Holding {
 
   private @Nullable Cancellable holdTimer;
   private int users = 1;
+
+  /** Once it is lost: the users whose work may still run. */
+  private int working;
+
+  /** Whether the next release says that the work of all users has ended. */
+  private boolean workEnded;
+
+  private final @Nullable String cluster;
   private volatile long keepMillis;
   private volatile @Nullable Attempt attempt;
 
@@ -101,6 +109,7 @@ public final class LeaseCore implements Holding {
       HoldTerms terms,
       long heldFromNanos) {
     this.session = session;
+    this.cluster = session.cluster();
     this.grant = grant;
     this.owner = owner;
     this.waiter = waiter;
@@ -211,7 +220,12 @@ public final class LeaseCore implements Holding {
     RunOutcome success = outcome == RunOutcome.SUCCEEDED ? outcome : null;
     Release.Terms last =
         new Release.Terms(
-            keepMillis, claimRun() ? RunOutcome.GIVEN_BACK : success, null, attempt != null);
+            keepMillis,
+            claimRun() ? RunOutcome.GIVEN_BACK : success,
+            null,
+            attempt != null,
+            false,
+            false);
     session.release(grant, owner, waiter, last, Ignored.INSTANCE);
     lost(Loss.CLOSED);
   }
@@ -370,7 +384,7 @@ public final class LeaseCore implements Holding {
     if (state == State.HELD) {
       session.leases().remove(this);
       // Users that have left before the maximum hold ended were covered, so their keep counts.
-      releaseLost(why == Loss.HOLD_EXPIRED ? keepMillis : 0);
+      releaseLost(why == Loss.HOLD_EXPIRED);
       lost(why);
     }
   }
@@ -391,12 +405,14 @@ public final class LeaseCore implements Holding {
   public void leaveLost() {
     if (unconfirmed && --users == 0) {
       session.leases().remove(this);
-      releaseLost(0);
+      releaseLost(false);
     }
   }
 
-  private void releaseLost(long keepForMillis) {
-    Release.Terms terms = new Release.Terms(keepForMillis, null, null, attempt != null);
+  private void releaseLost(boolean atMaxHold) {
+    Release.Terms terms =
+        new Release.Terms(
+            atMaxHold ? keepMillis : 0, null, null, attempt != null, false, atMaxHold);
     session.release(grant, owner, waiter, terms, Ignored.INSTANCE);
   }
 
@@ -500,7 +516,7 @@ public final class LeaseCore implements Holding {
   public void release(long keepForMillis, Completion<Reply> completion) {
     session.checkClock();
     if (state == State.LOST) {
-      completion.failed(CallFailure.sessionLost("the lease of '" + lock() + "' was already lost"));
+      releaseAfterLoss(completion);
       return;
     }
     keepMillis = Math.max(keepMillis, keepForMillis);
@@ -511,7 +527,8 @@ public final class LeaseCore implements Holding {
       return;
     }
     state = State.RELEASED;
-    Release.Terms last = new Release.Terms(keepMillis, outcome, exitCode, attempt != null);
+    Release.Terms last =
+        new Release.Terms(keepMillis, outcome, exitCode, attempt != null, workEnded, false);
     if (keepMillis == 0) {
       gone();
       session.release(grant, owner, waiter, last, completion);
@@ -519,6 +536,28 @@ public final class LeaseCore implements Holding {
       takesRefusal = keepForMillis > 0;
       session.release(grant, owner, waiter, last, new Keeping(completion));
     }
+  }
+
+  /** The caller waits for the report, because its process may exit next. */
+  private void releaseAfterLoss(Completion<Reply> completion) {
+    Runnable fail =
+        () ->
+            completion.failed(
+                CallFailure.sessionLost("the lease of '" + lock() + "' was already lost"));
+    if (workEnded && !unconfirmed && (loss == Loss.REVOKED || loss == Loss.SESSION_ENDED)) {
+      workEnded = false;
+      session.reportWorkEnded(grant, owner, cluster, fail);
+    } else {
+      fail.run();
+    }
+  }
+
+  /**
+   * A user's work has ended, and its release follows. Each user calls it at most once. A release
+   * alone proves nothing, because a listener for the loss may release while the work still runs.
+   */
+  public void userFinished() {
+    workEnded = state == State.LOST ? --working == 0 : users == 1;
   }
 
   /** The service confirms nothing, so only a valid lease may report success. */
@@ -612,6 +651,8 @@ public final class LeaseCore implements Holding {
     if (state == State.HELD) {
       loss = why;
       state = State.LOST;
+      working = users;
+      workEnded = false;
       atRiskListeners = null;
     } else if (state == State.RELEASED) {
       lossWhileReleasing = why;

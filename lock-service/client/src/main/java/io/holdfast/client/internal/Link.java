@@ -94,6 +94,11 @@ final class Link implements Connections.User, OpenCalls.Carrier {
     return line == null ? 0 : line.level();
   }
 
+  /** The identity of the cluster that answers; null until it is known. */
+  @Nullable String cluster() {
+    return cluster;
+  }
+
   boolean isOverloaded() {
     return troubles.isOverloaded(runtime.nanoTime());
   }

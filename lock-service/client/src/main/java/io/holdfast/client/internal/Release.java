@@ -1,6 +1,7 @@
 package io.holdfast.client.internal;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
@@ -25,13 +26,19 @@ final class Release implements Completion<Reply> {
    * @param outcome of the run, if the hold has a period; or null
    * @param exitCode of the run's command, only with an outcome; or null
    * @param endsRun whether the hold has a period
+   * @param workEnded see {@link Request.Release}, as for {@code maxHold}
    */
   record Terms(
-      long keepMillis, @Nullable RunOutcome outcome, @Nullable Integer exitCode, boolean endsRun) {
+      long keepMillis,
+      @Nullable RunOutcome outcome,
+      @Nullable Integer exitCode,
+      boolean endsRun,
+      boolean workEnded,
+      boolean maxHold) {
     static final Terms PLAIN = new Terms(0, null);
 
     Terms(long keepMillis, @Nullable RunOutcome outcome) {
-      this(keepMillis, outcome, null, outcome != null);
+      this(keepMillis, outcome, null, outcome != null, false, false);
     }
   }
 
@@ -43,6 +50,8 @@ final class Release implements Completion<Reply> {
   private final @Nullable RunOutcome outcome;
   private final @Nullable Integer exitCode;
   private final boolean endsRun;
+  private final boolean workEnded;
+  private final boolean maxHold;
 
   /** The owner at the service; null until a {@code not-holder} response casts doubt on it. */
   private @Nullable String confirmedOwner;
@@ -77,6 +86,9 @@ final class Release implements Completion<Reply> {
     this.outcome = terms.outcome();
     this.exitCode = terms.exitCode();
     this.endsRun = terms.endsRun();
+    boolean saysWhy = Feature.REVOCATION_DELAY.isIn(session.enabledLevel());
+    this.workEnded = saysWhy && terms.workEnded();
+    this.maxHold = saysWhy && terms.maxHold();
     this.caller = caller;
   }
 
@@ -133,7 +145,9 @@ final class Release implements Completion<Reply> {
                 grant.token(),
                 keep,
                 outcome,
-                exitCode)
+                exitCode,
+                workEnded,
+                maxHold)
             .withPeriodFor(session.level());
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.client.internal;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
@@ -12,6 +13,7 @@ import io.holdfast.client.spi.ClientRuntime.Cancellable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -486,6 +488,33 @@ public final class SessionCore {
     SessionDrain draining = drain;
     Completion<Reply> caller = draining == null ? completion : draining.awaiting(completion);
     holds.release(new Release(this, grant, owner, waiter, terms, caller));
+  }
+
+  @Nullable String cluster() {
+    return link.cluster();
+  }
+
+  /**
+   * Reports that the work under a revoked hold has ended, also after the end of the session. If
+   * that fails, the lock is free after its delay.
+   *
+   * @param cluster the one that granted the hold; another may use its numbers for a stranger's
+   */
+  void reportWorkEnded(Grant hold, String owner, @Nullable String cluster, Runnable then) {
+    if (!Feature.REVOCATION_DELAY.isIn(level()) || !Objects.equals(cluster, cluster())) {
+      then.run();
+      return;
+    }
+    Request report =
+        new Request.Release(
+            id, null, 0, hold.lock(), owner, hold.token(), 0, null, null, true, false);
+    link.submit(
+        new Call(
+            () -> report,
+            false,
+            nanoTime(),
+            settings.requestTimeoutNanos(),
+            Completion.of(reply -> then.run(), failure -> then.run())));
   }
 
   /** The work that runs under its holds. */

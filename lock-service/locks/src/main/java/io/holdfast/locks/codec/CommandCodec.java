@@ -48,6 +48,13 @@ public final class CommandCodec {
 
   /** The feature level that must be in force before the command may stand in the log. */
   public static int levelOf(Command command) {
+    if ((command instanceof Command.Release release && (release.workEnded() || release.maxHold()))
+        || (command instanceof Command.ForceRelease force
+            && (force.delayed() || force.token() != null))
+        || (command instanceof Command.CloseSession close
+            && close.closing() != Command.Closing.OWN)) {
+      return Feature.REVOCATION_DELAY.level();
+    }
     if (command instanceof Command.Acquire confirming
         && confirming.period() != null
         && confirming.period().termsOrNone().confirmsEveryStart()) {
@@ -138,7 +145,13 @@ public final class CommandCodec {
     out.u8(1 + level).oneOf(command.kind());
     switch (command.kind()) {
       case OPEN_SESSION -> openSession(out, (Command.OpenSession) command);
-      case CLOSE_SESSION -> out.number(((Command.CloseSession) command).session());
+      case CLOSE_SESSION -> {
+        Command.CloseSession close = (Command.CloseSession) command;
+        out.number(close.session());
+        if (Feature.REVOCATION_DELAY.isIn(level)) {
+          out.flag(close.closing() == Command.Closing.NOW);
+        }
+      }
       case EXPIRE_SESSIONS -> {
         ExpireSessions expire = (ExpireSessions) command;
         out.number(expire.term()).number(expire.sessions().size());
@@ -167,19 +180,7 @@ public final class CommandCodec {
           Fields.using(out, acquire.using());
         }
       }
-      case RELEASE -> {
-        Command.Release release = (Command.Release) command;
-        hold(out, release.request(), release.lock(), release.owner(), release.token());
-        if (Feature.SEPARATE_HOLDS.isIn(level)) {
-          out.number(release.keepMillis());
-        }
-        if (release.outcome() != null) {
-          PeriodCodec.outcome(out, release.outcome());
-        }
-        if (Feature.JOB_HISTORY.isIn(level)) {
-          PeriodCodec.exitCode(out, release.exitCode());
-        }
-      }
+      case RELEASE -> release(out, (Command.Release) command, level);
       case CANCEL_WAIT -> cancelWait(out, (Command.CancelWait) command);
       case OVERTAKE -> {
         Command.Overtake overtake = (Command.Overtake) command;
@@ -193,6 +194,9 @@ public final class CommandCodec {
       case FORCE_RELEASE -> {
         Command.ForceRelease force = (Command.ForceRelease) command;
         out.text(force.nonce()).text(force.lock().value());
+        if (Feature.REVOCATION_DELAY.isIn(level)) {
+          out.number(force.token() == null ? 0 : force.token().value()).flag(force.delayed());
+        }
       }
       case RESIZE -> {
         Command.Resize resize = (Command.Resize) command;
@@ -249,6 +253,25 @@ public final class CommandCodec {
     Fields.request(out, acquire.request()).text(acquire.owner());
     Fields.items(out, acquire.items());
     Fields.waitMillis(out, acquire.waitMillis());
+  }
+
+  private static void release(WireWriter out, Command.Release release, int level) {
+    hold(out, release.request(), release.lock(), release.owner(), release.token());
+    if (Feature.SEPARATE_HOLDS.isIn(level)) {
+      out.number(release.keepMillis());
+    }
+    if (Feature.REVOCATION_DELAY.isIn(level)) {
+      out.flag(release.outcome() != null);
+    }
+    if (release.outcome() != null) {
+      PeriodCodec.outcome(out, release.outcome());
+    }
+    if (Feature.JOB_HISTORY.isIn(level)) {
+      PeriodCodec.exitCode(out, release.exitCode());
+    }
+    if (Feature.REVOCATION_DELAY.isIn(level)) {
+      out.flag(release.workEnded()).flag(release.maxHold());
+    }
   }
 
   private static void hold(
@@ -321,7 +344,7 @@ public final class CommandCodec {
               in.text("metadata", (int) Limit.METADATA_BYTES.max()),
               in.text("principal", Command.PRINCIPAL_BYTES_MAX),
               !Feature.ADDRESSES.isIn(level) ? "" : in.text("address", Command.ADDRESS_BYTES_MAX));
-      case CLOSE_SESSION -> new Command.CloseSession(in.number("session"));
+      case CLOSE_SESSION -> closeSession(level, in);
       case EXPIRE_SESSIONS -> expireSessions(in);
       case ACQUIRE -> {
         Request request = Fields.request(in);
@@ -344,15 +367,7 @@ public final class CommandCodec {
                 Feature.PERIODS.isIn(level) ? PeriodCodec.claim(in) : null);
       }
       case ACQUIRE_ALL -> acquireAll(level, in);
-      case RELEASE ->
-          new Command.Release(
-              Fields.request(in),
-              Fields.lock(in),
-              Fields.owner(in),
-              Fields.token(in),
-              !Feature.SEPARATE_HOLDS.isIn(level) ? 0 : in.number("keepMillis"),
-              Feature.PERIODS.isIn(level) ? PeriodCodec.outcome(in) : null,
-              Feature.JOB_HISTORY.isIn(level) ? PeriodCodec.exitCode(in) : null);
+      case RELEASE -> release(level, in);
       case CANCEL_WAIT ->
           new Command.CancelWait(
               in.number("session"),
@@ -365,8 +380,7 @@ public final class CommandCodec {
               Fields.owner(in),
               Fields.token(in),
               LockValue.of(in.bytes("value", (int) Limit.VALUE_BYTES.max())));
-      case FORCE_RELEASE ->
-          new Command.ForceRelease(in.text("nonce", Command.NONCE_BYTES_MAX), Fields.lock(in));
+      case FORCE_RELEASE -> forceRelease(level, in);
       case RESIZE ->
           new Command.Resize(
               in.text("nonce", Command.NONCE_BYTES_MAX),
@@ -396,6 +410,41 @@ public final class CommandCodec {
               in.number("previous"), in.number("commitMillis"), in.number("millis"));
       case ACTIVATE -> new Command.Activate(in.number("level", Integer.MAX_VALUE));
     };
+  }
+
+  private static Command release(int level, WireReader in) {
+    boolean saysWhy = Feature.REVOCATION_DELAY.isIn(level);
+    return new Command.Release(
+        Fields.request(in),
+        Fields.lock(in),
+        Fields.owner(in),
+        Fields.token(in),
+        !Feature.SEPARATE_HOLDS.isIn(level) ? 0 : in.number("keepMillis"),
+        (saysWhy ? in.flag("outcome") : Feature.PERIODS.isIn(level))
+            ? PeriodCodec.outcome(in)
+            : null,
+        Feature.JOB_HISTORY.isIn(level) ? PeriodCodec.exitCode(in) : null,
+        saysWhy && in.flag("workEnded"),
+        saysWhy && in.flag("maxHold"));
+  }
+
+  private static Command closeSession(int level, WireReader in) {
+    long session = in.number("session");
+    return Feature.REVOCATION_DELAY.isIn(level)
+        ? new Command.CloseSession(
+            session, in.flag("now") ? Command.Closing.NOW : Command.Closing.DELAYED)
+        : new Command.CloseSession(session);
+  }
+
+  private static Command forceRelease(int level, WireReader in) {
+    String nonce = in.text("nonce", Command.NONCE_BYTES_MAX);
+    LockName lock = Fields.lock(in);
+    if (!Feature.REVOCATION_DELAY.isIn(level)) {
+      return new Command.ForceRelease(nonce, lock);
+    }
+    long token = in.number("token");
+    return new Command.ForceRelease(
+        nonce, lock, token == 0 ? null : new FencingToken(token), in.flag("delayed"));
   }
 
   private static Command expireSessions(WireReader in) {

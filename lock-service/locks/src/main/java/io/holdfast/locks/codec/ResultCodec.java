@@ -37,6 +37,9 @@ public final class ResultCodec {
   /** Marks a cached hold, in the same place. */
   private static final int CACHED = 4;
 
+  /** Marks a hold that is kept because it was revoked, in the same place. */
+  private static final int REVOKED = 5;
+
   /** In the place of a result's number: an attempt follows, and then its grant. */
   private static final int GRANTED_PERIOD = 22;
 
@@ -220,7 +223,7 @@ public final class ResultCodec {
     for (Holder holder : holders) {
       out.number(holder.session()).text(holder.owner()).number(holder.token().value());
       if (holder.kept()) {
-        out.u8(KEPT);
+        out.u8(holder.revoked() ? REVOKED : KEPT);
       } else if (holder.cached()) {
         out.u8(CACHED);
       }
@@ -237,7 +240,8 @@ public final class ResultCodec {
       String owner = Fields.owner(in);
       FencingToken token = Fields.token(in);
       int form = in.u8("mode");
-      AcquireMode mode = Fields.mode(form == KEPT || form == CACHED ? in.u8("mode") : form, in);
+      boolean kept = form == KEPT || form == REVOKED;
+      AcquireMode mode = Fields.mode(kept || form == CACHED ? in.u8("mode") : form, in);
       holders.add(
           new Holder(
               session,
@@ -245,10 +249,12 @@ public final class ResultCodec {
               token,
               mode,
               in.number("grantedAt"),
-              form == KEPT,
+              kept,
               0,
               "",
-              form == CACHED));
+              form == CACHED,
+              0,
+              form == REVOKED));
     }
     return holders;
   }

@@ -136,8 +136,22 @@ public sealed interface Command {
     }
   }
 
-  /** Ends a session: its holds are released and its waits withdrawn in this step. */
-  record CloseSession(long session) implements Command {
+  /** Who ends a session, which decides when its locks are free. */
+  enum Closing {
+    /** Its own client: at once. */
+    OWN,
+    /** Another client: as after a delayed {@link ForceRelease}. */
+    DELAYED,
+    /** Another client, who also ends the delays of the session's revoked holds. */
+    NOW
+  }
+
+  /** Ends a session: its holds end and its waits are withdrawn in this step. */
+  record CloseSession(long session, Closing closing) implements Command {
+    public CloseSession(long session) {
+      this(session, Closing.OWN);
+    }
+
     public CloseSession {
       requireSession(session);
     }
@@ -356,6 +370,8 @@ public sealed interface Command {
    *     ends; 0 frees it now. At most {@link Limits#KEEP_MILLIS_MAX}; below {@link
    *     Feature#RECORDED_TIMERS}, at most the configured ceiling of a TTL
    * @param outcome of the run, if the hold has a period; null counts as a failure
+   * @param workEnded whether it ends the delay, if the hold was revoked
+   * @param maxHold whether the client ended the hold at its maximum hold time; only events show it
    */
   record Release(
       Request request,
@@ -364,7 +380,9 @@ public sealed interface Command {
       FencingToken token,
       long keepMillis,
       @Nullable RunOutcome outcome,
-      @Nullable Integer exitCode)
+      @Nullable Integer exitCode,
+      boolean workEnded,
+      boolean maxHold)
       implements Command {
     public Release {
       requireOwner(owner);
@@ -378,6 +396,17 @@ public sealed interface Command {
       if (exitCode != null && outcome == null) {
         throw new IllegalArgumentException("exitCode needs an outcome");
       }
+    }
+
+    public Release(
+        Request request,
+        LockName lock,
+        String owner,
+        FencingToken token,
+        long keepMillis,
+        @Nullable RunOutcome outcome,
+        @Nullable Integer exitCode) {
+      this(request, lock, owner, token, keepMillis, outcome, exitCode, false, false);
     }
 
     public Release(
@@ -548,11 +577,20 @@ public sealed interface Command {
   }
 
   /**
-   * Takes a lock from all its holders; the next waiters are granted in the same step.
+   * Takes a lock from its holders.
    *
    * @param nonce 1 to 64 bytes: the same nonce takes effect once
+   * @param token of the only hold to take; null for all
+   * @param delayed whether each revoked hold keeps the lock for the TTL of its session. Otherwise
+   *     the next waiters are granted in the same step, and earlier delays end
    */
-  record ForceRelease(String nonce, LockName lock) implements Command {
+  record ForceRelease(String nonce, LockName lock, @Nullable FencingToken token, boolean delayed)
+      implements Command {
+    /** Frees the lock at once. */
+    public ForceRelease(String nonce, LockName lock) {
+      this(nonce, lock, null, false);
+    }
+
     public ForceRelease {
       Names.requireText("nonce", nonce, 1, NONCE_BYTES_MAX);
     }

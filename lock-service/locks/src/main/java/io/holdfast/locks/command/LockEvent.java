@@ -123,7 +123,10 @@ public sealed interface LockEvent {
     }
   }
 
-  /** A holder lost or released a lock. */
+  /**
+   * A holder lost or released a lock. If a revoked hold keeps the lock, a {@link HoldTimed}
+   * follows, and a second event of this kind when the delay ends.
+   */
   record Freed(long index, LockName lock, Holder holder, FreeCause cause, Client client)
       implements LockEvent {
     public Freed(long index, LockName lock, Holder holder, FreeCause cause) {
@@ -150,6 +153,8 @@ public sealed interface LockEvent {
   enum FreeCause {
     /** It released the lock, and the time for which the lock was to stay taken, if any, is over. */
     RELEASED,
+    /** Its client released the lock because the maximum hold time was over. */
+    RELEASED_AT_MAX_HOLD,
     /** It held the lock for as long as its acquire allowed. */
     HOLD_EXPIRED,
     /** Its session expired. */
@@ -157,7 +162,9 @@ public sealed interface LockEvent {
     /** Its session was closed. */
     CLOSED,
     /** An administrator released the lock. */
-    FORCED
+    FORCED,
+    /** It was revoked earlier, as {@link #FORCED} or {@link #CLOSED}, and kept the lock so far. */
+    DELAY_ENDED
   }
 
   /** The value of a lock was set, or ended with the hold that had set it (then empty). */

@@ -33,7 +33,7 @@ public record RaftNodeSettings(
    * only when every member has announced the new level. The levels are defined by the API, on which
    * this module does not depend; a test of the lock state machine compares the two.
    */
-  public static final int FEATURE_LEVEL = 10;
+  public static final int FEATURE_LEVEL = 11;
 
   public RaftNodeSettings {
     if (initialConfiguration.isJoint()) {

@@ -5,7 +5,8 @@ import { draw, h } from "./view.js";
  * Opens a dialog.
  *
  * @param plan title; consequences, as a list; fields ({id, label, placeholder}) to be filled in; the text to type, if it
- *     is dangerous; the words on the button; and `act`, which gets what was typed and returns what to say then
+ *     is dangerous; `option`, the label of a checkbox; the words on the button; and `act`, which gets what was typed and
+ *     whether the box is checked, and returns what to say then
  */
 export function confirm(app, plan) {
   const dialog = document.createElement("dialog");
@@ -16,6 +17,7 @@ export function confirm(app, plan) {
     { id: "reason", label: app.me?.principal === undefined ? "Your name and the reason" : "Reason", missing: "Enter a reason. It is recorded in the audit trail." }];
   let complaint = null;
   let busy = false;
+  let checked = false;
 
   async function submit(event) {
     event.preventDefault();
@@ -23,14 +25,14 @@ export function confirm(app, plan) {
     if (empty !== undefined) {
       return refuse(empty.id, empty.missing ?? "This field is required.");
     }
-    if (plan.type !== undefined && (given.typed ?? "").trim() !== plan.type) {
+    if (plan.type !== undefined && (given.typed ?? "").trim() !== plan.type.trim()) {
       return refuse("typed", "The text does not match. You can copy it from above.");
     }
     busy = true;
     complaint = null;
     show();
     try {
-      const done = await plan.act(Object.fromEntries(Object.entries(given).map(([id, text]) => [id, text.trim()])));
+      const done = await plan.act(Object.fromEntries(Object.entries(given).map(([id, text]) => [id, text.trim()])), checked);
       dialog.close();
       app.say("good", ...done);
     } catch (problem) {
@@ -65,6 +67,8 @@ export function confirm(app, plan) {
       h("h2", { id: "dialog-title" }, plan.title),
       h("ul", { class: "consequences" }, plan.consequences.filter(Boolean).map((each) => h("li", null, each)),
         h("li", null, "The audit trail records your principal, address and reason.")),
+      plan.option === undefined ? null
+        : h("label", { class: "option" }, h("input", { type: "checkbox", id: "option", onchange: (event) => { checked = event.target.checked; } }), " ", plan.option),
       fields.map(field),
       plan.type === undefined ? null : field({ id: "typed", label: ["To confirm, type ", h("code", null, plan.type)] }),
       complaint?.at === "" ? h("div", { role: "alert", class: "notice bad" }, complaint.text) : null,
@@ -76,5 +80,5 @@ export function confirm(app, plan) {
   dialog.addEventListener("close", () => dialog.remove());
   show();
   dialog.showModal();
-  dialog.querySelector("input").focus();
+  dialog.querySelector(".field input").focus();
 }

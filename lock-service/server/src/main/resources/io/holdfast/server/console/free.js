@@ -2,36 +2,85 @@
 import { confirm } from "./dialog.js";
 import { who } from "./parts.js";
 import { ask, lockPath, path, requestId } from "./peer.js";
-import { forAtLeast, name, some } from "./words.js";
+import { forAtLeast, name, some, span } from "./words.js";
 
-const LATE = "If the client is still running, it may keep writing. Only a resource that checks the fencing token rejects those writes.";
+const NOW = "Do not wait. Only safe if the holder's work has stopped, or its resource checks the fencing token.";
+const WAITS = "when the holder reports that its work has ended, or after the TTL of its session";
+const CHANGED = "the holder has changed since this dialog was opened. Cancel and review the lock again";
 
 const tokens = (known) => known.holders.map((holder) => holder.token).join();
+
+/** When the next waiter gets its turn, by the response's `delayMillis`. */
+function turn(delayMillis, now) {
+  if (delayMillis === undefined && !now) {
+    return "There was no delay, because a peer runs an older version. The holder may still be working.";
+  }
+  return delayMillis > 0 ? `The next waiter is granted in at most ${span(delayMillis)}.` : "The next waiter is granted at once.";
+}
+
+/**
+ * Returns a function that revokes the holds that the operator has seen, and no others. Calling it again repeats the same
+ * requests, so it learns the result of one whose response was lost. It returns the response for each holder that was still there.
+ */
+function revoker(known) {
+  const id = requestId();
+  let compared = false;
+  const force = (reason, body) => ask("POST", path(`${lockPath(known.lock)}/force-release`, { reason }), body);
+
+  /** A cluster with an older peer accepts no token. */
+  async function withoutToken(reason) {
+    compared ||= tokens(await ask("GET", lockPath(known.lock))) === tokens(known);
+    const answer = compared ? await force(reason, { requestId: id }) : null;
+    return compared ? known.holders.map((holder) => ({ holder, answer })) : [];
+  }
+
+  return async (reason, now) => {
+    const revoked = [];
+    for (const holder of known.holders) {
+      try {
+        revoked.push({ holder, answer: await force(reason, { requestId: `${id}-${holder.token}${now ? "n" : ""}`, token: holder.token, now }) });
+      } catch (problem) {
+        if (problem.code === "not-holder") {
+          continue;
+        } else if (["token", "now"].includes(problem.field)) {
+          return withoutToken(reason);
+        }
+        problem.definite &&= revoked.length === 0;
+        throw problem;
+      }
+    }
+    return revoked;
+  };
+}
+
+const andOthers = (holders) => (holders.length > 1 ? ` and ${some(holders.length - 1, "other")}` : "");
 
 /** Takes the lock from its holders. */
 export function askToFree(app, known, then) {
   const [holder] = known.holders;
   const [next] = known.waiters;
-  const id = requestId();
+  const mayWork = known.holders.some((each) => !each.kept || each.revoked);
+  const revoke = revoker(known);
   confirm(app, {
     title: ["Force-release ", name(known.lock), "?"],
     consequences: [
-      [who(holder), known.holders.length > 1 ? ` and ${some(known.holders.length - 1, "other")} lose` : " loses",
-        ` the lock immediately${forAtLeast(holder.heldMillis, ", after holding it")}. ${LATE}`],
-      next === undefined ? "There are no waiters, so the lock becomes free."
+      holder.revoked && known.holders.length === 1 ? ["It is already revoked from ", who(holder), "."]
+        : [who(holder), andOthers(known.holders), known.holders.length > 1 ? " lose" : " loses",
+          ` the lock immediately${forAtLeast(holder.heldMillis, ", after holding it")}.`],
+      mayWork ? `The lock is free ${WAITS}.` : null,
+      next === undefined ? "There are no waiters."
         : [who(next), ` is next in the queue${forAtLeast(next.waitedMillis, " and has waited")}.`],
     ],
+    option: mayWork ? NOW : undefined,
     type: known.lock,
     button: "Force release",
-    act: async ({ reason }) => {
-      const now = await ask("GET", lockPath(known.lock));
-      if (tokens(now) !== tokens(known)) {
-        then();
-        throw new Error("the holder has changed since this dialog was opened. Cancel and review the lock again");
-      }
-      await ask("POST", path(`${lockPath(known.lock)}/force-release`, { reason }), { requestId: id });
+    act: async ({ reason }, now) => {
+      const revoked = await revoke(reason, now);
       then();
-      return [name(known.lock), " was revoked from ", who(holder), next === undefined ? " and is free." : [". Next in the queue: ", who(next), "."]];
+      if (revoked.length === 0) {
+        throw new Error(CHANGED);
+      }
+      return [name(known.lock), " was revoked from ", who(revoked[0].holder), andOthers(revoked), ". ", turn(revoked.at(-1).answer.delayMillis, now || !mayWork)];
     },
   });
 }
@@ -50,16 +99,17 @@ export async function askToEnd(app, session, then) {
     title: `End session ${session}?`,
     consequences: [
       known.holding === 0 ? "It holds no locks."
-        : ["It loses ", some(known.holding, "lock"), ": ", listed, known.holding > 5 ? " and others" : "", ". They pass to the next waiters."],
+        : ["It loses ", some(known.holding, "lock"), ": ", listed, known.holding > 5 ? " and others" : "", `. They are free ${WAITS}.`],
       known.waiting === 0 ? null : `It stops waiting for ${some(known.waiting, "lock")}.`,
-      `The client is notified and may open another session. ${LATE}`,
+      "The client is notified and may open another session.",
     ],
+    option: known.holding === 0 ? undefined : NOW,
     type: String(session),
     button: "End session",
-    act: async ({ reason }) => {
-      await ask("DELETE", path(`v1/sessions/${session}`, { reason }));
+    act: async ({ reason }, now) => {
+      const { delayMillis } = await ask("DELETE", path(`v1/sessions/${session}`, { revoke: true, now, reason }));
       then();
-      return [`Session ${session} has ended. ${known.holding === 0 ? "" : `${some(known.holding, "lock")} released.`}`];
+      return [`Session ${session} has ended. ${known.holding === 0 && !delayMillis ? "" : turn(delayMillis, now)}`];
     },
   });
 }

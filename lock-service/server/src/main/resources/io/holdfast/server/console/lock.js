@@ -98,6 +98,9 @@ export function open(app, lock) {
       return ["Free. ", queue];
     }
     const others = known.holders.length > 1 ? ` and ${some(known.holders.length - 1, "other")}` : "";
+    if (holder.revoked) {
+      return ["Revoked from ", who(holder), others, `, whose work may still run. Free in at most ${span(holder.keptMillisLeft ?? 0)}. `, queue];
+    }
     return holder.kept
       ? ["Released by ", who(holder), ` and kept locked for ${holder.keptMillisLeft > 0 ? `another ${span(holder.keptMillisLeft)}` : "the time that it requested"}. `, queue]
       : [holder.cached ? "Cached by " : "Held by ", who(holder), others, `${forAtLeast(holder.heldMillis)}. `, queue];
@@ -108,7 +111,7 @@ export function open(app, lock) {
     const elsewhere = (session?.holding ?? 1) - 1;
     const fact = (title, ...content) => h("div", { key: title }, h("dt", null, title), h("dd", null, content));
     return h("section", { class: "card holder", key: `holder ${holder.token}` },
-      h("h2", null, holder.kept ? "Kept after release by " : holder.cached ? "Cached by " : "Holder: ", who(holder)),
+      h("h2", null, holder.revoked ? "Revoked from " : holder.kept ? "Kept after release by " : holder.cached ? "Cached by " : "Holder: ", who(holder)),
       holder.cached ? h("p", { class: "quiet" }, known.waiting > 0 ? "Recalled: the client releases it when its current use ends."
         : "The client keeps this lock between uses and releases it on request. It may not be in use.") : null,
       h("dl", null,
@@ -121,6 +124,8 @@ export function open(app, lock) {
           : fact("Mode", holder.mode === "shared" ? "shared" : `${some(holder.permits, "permit")} of ${count(known.limit ?? holder.permits)}`)),
       first ? actions(known, holder, elsewhere) : null);
   }
+
+  const command = (word) => `holdfast ${word} ${lock.startsWith("-") ? "-- " : ""}${shell(lock)}`;
 
   function actions(known, holder, elsewhere) {
     if (!app.may("admin", lock)) {
@@ -189,7 +194,7 @@ export function open(app, lock) {
           h("div", null, holders(shown.data), value(shown.data), shown.data.waiting === 0 ? null : history()),
           h("div", null, queue(shown.data) ?? history())),
       ],
-      terminal(`holdfast locks ${shell(lock)}`, `holdfast history ${shell(lock)}`, curl(lockPath(lock)), `holdfast force-release ${shell(lock)}`),
+      terminal(command("locks"), command("history"), curl(lockPath(lock)), command("force-release")),
     ],
     close: shown.stop,
   };

@@ -102,7 +102,7 @@ export function holderOf(row) {
     return h("span", { class: "quiet" }, row.holders > 0 ? some(row.holders, "holder") : "free");
   }
   if (row.holder.kept) {
-    return h("div", null, h("span", { class: "quiet" }, "kept after release by "), who(row.holder),
+    return h("div", null, h("span", { class: "quiet" }, row.holder.revoked ? "revoked from " : "kept after release by "), who(row.holder),
       row.holder.keptMillisLeft > 0 ? h("span", { class: "quiet" }, `, ends in ${span(row.holder.keptMillisLeft)}`) : null);
   }
   return h("div", { class: "inline" }, row.holder.cached ? h("span", { class: "quiet" }, "cached by") : null,

@@ -14,6 +14,7 @@ const CHANGES = {
 };
 const CAUSES = { "session-expired": "session expired", "session-closed": "session closed", "max-hold": "maximum hold" };
 const ENDS = new Set(["released", "expired", "forced"]);
+const DELAY_ENDED = "delay-ended";
 
 /**
  * Puts waits, grants and ends together. The events come with the newest first, and so do the holds. A grant may be older
@@ -29,7 +30,7 @@ export function holds(events, holders = []) {
     } else if (event.type === "granted") {
       found.set(event.token, { user: event, asked: waits.get(waiter) ?? event.at, grant: event });
       waits.delete(waiter);
-    } else if (ENDS.has(event.type)) {
+    } else if (ENDS.has(event.type) && event.cause !== DELAY_ENDED) {
       found.set(event.token, { user: event, ...found.get(event.token), end: event });
     }
   }
@@ -80,6 +81,6 @@ export function past(events, holders, firstTime, shownMax) {
     events.length === 0 ? null
       : h("details", { key: "events" }, h("summary", null, "Events"),
         h("ol", { class: "events" }, events.slice(0, shownMax).map((event) => h("li", { key: `${event.index} ${event.type} ${event.session} ${event.token}` },
-          h("time", null, utc(event.time ?? event.at)), event.owner === undefined ? "" : who(event), ` ${CHANGES[event.type] ?? event.type}`,
+          h("time", null, utc(event.time ?? event.at)), event.owner === undefined ? "" : who(event), ` ${event.cause === DELAY_ENDED ? "stopped blocking the lock after its revocation" : CHANGES[event.type] ?? event.type}`,
           event.token ? h("span", { class: "quiet" }, ` token ${event.token}${event.cached ? ", cached" : ""}`) : null)))));
 }

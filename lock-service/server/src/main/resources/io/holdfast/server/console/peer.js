@@ -13,6 +13,7 @@ export class Problem extends Error {
     super(body.detail ?? body.title ?? `the peer returned status ${status}`);
     this.status = status;
     this.code = body.error ?? "";
+    this.field = body.field ?? "";
     this.definite = body.definite ?? status < 500;
   }
 }

@@ -42,7 +42,9 @@ public final class Commands {
 
   /** The request without the optional fields that a leader of this level would refuse. */
   public static Request forLevel(Request request, int level) {
-    Request plain = Feature.CACHING.isIn(level) ? request : request.withoutCaching();
+    Request known =
+        Feature.REVOCATION_DELAY.isIn(level) ? request : request.withoutRevocationDelay();
+    Request plain = Feature.CACHING.isIn(level) ? known : known.withoutCaching();
     return (Feature.SEPARATE_HOLDS.isIn(level) ? plain : plain.with(null, null))
         .withPeriodFor(level);
   }
@@ -143,6 +145,7 @@ public final class Commands {
     LimitsInForce limits = context.machine().capacity().limits();
     boolean ownerAsWaiter = context.settings().ownerAsWaiter();
     boolean hasHistory = Feature.JOB_HISTORY.isIn(context.machine().level());
+    boolean delays = Feature.REVOCATION_DELAY.isIn(context.machine().level());
     Request request = call.request();
     return switch (request.op()) {
       case OPEN_SESSION -> {
@@ -150,7 +153,9 @@ public final class Commands {
         requireTtl(ask.ttlMillis(), limits);
         yield opening(call, ask.nonce(), ask.ttlMillis(), ask.owner());
       }
-      case CLOSE_SESSION -> new Command.CloseSession(session);
+      case CLOSE_SESSION ->
+          new Command.CloseSession(
+              session, delays ? closing(call, context.machine()) : Command.Closing.OWN);
       case ACQUIRE -> {
         Request.Acquire ask = (Request.Acquire) request;
         yield new Command.Acquire(
@@ -193,7 +198,9 @@ public final class Commands {
             new FencingToken(ask.token()),
             ask.keepMillis(),
             ask.outcome(),
-            hasHistory ? ask.exitCode() : null);
+            hasHistory ? ask.exitCode() : null,
+            delays && ask.workEnded(),
+            delays && ask.maxHold());
       }
       case CANCEL_WAIT ->
           new Command.CancelWait(
@@ -211,7 +218,14 @@ public final class Commands {
         Request.ForceRelease ask = (Request.ForceRelease) request;
         // Another administrator's id, or the same for another lock, is another request.
         String own = call.principal() + "/" + ask.lock() + "/" + nonce(ask.requestId());
-        yield new Command.ForceRelease(digest("force/" + own), LockName.of(ask.lock()));
+        if (!delays) {
+          requireNone("token", ask.token());
+        }
+        yield new Command.ForceRelease(
+            digest("force/" + own),
+            LockName.of(ask.lock()),
+            ask.token() == 0 ? null : new FencingToken(ask.token()),
+            delays && !ask.now());
       }
       case RESIZE -> {
         Request.Resize ask = (Request.Resize) request;
@@ -262,6 +276,21 @@ public final class Commands {
           TRANSFER ->
           throw new IllegalStateException(request.op() + " is not a command");
     };
+  }
+
+  /** Without credentials, only the request can say that the session is another client's. */
+  private static Command.Closing closing(Call call, LockStateMachine machine) {
+    Request.CloseSession ask = (Request.CloseSession) call.request();
+    if (ask.now()) {
+      return Command.Closing.NOW;
+    }
+    boolean isForeign =
+        machine
+            .sessions()
+            .find(ask.session())
+            .filter(it -> !it.principal().equals(call.principal()))
+            .isPresent();
+    return ask.revoke() || isForeign ? Command.Closing.DELAYED : Command.Closing.OWN;
   }
 
   private static List<HoldRef> holds(List<Grant> grants) {

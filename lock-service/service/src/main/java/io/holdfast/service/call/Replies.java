@@ -2,6 +2,7 @@ package io.holdfast.service.call;
 
 import io.holdfast.api.Attempt;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
@@ -47,6 +48,22 @@ public final class Replies {
   public Reply of(Request request, long session, CommandResult result) {
     if (request.op() == Op.CANCEL_WAIT) {
       return ofCancel(result);
+    }
+    if (request instanceof Request.CloseSession close
+        && result instanceof CommandResult.SessionClosed) {
+      long millis = context.machine().sessions().delayMillis(session);
+      boolean isOwnClose = !close.revoke() && !close.now() && millis == 0;
+      return new Reply.SessionClosed(session, isOwnClose ? null : delay(millis));
+    }
+    if (request.op() == Op.FORCE_RELEASE && result instanceof CommandResult.NotHolder not) {
+      return refused(
+          ErrorCode.NOT_HOLDER,
+          "token",
+          not.token(),
+          "nothing was revoked: lock %s is not held under token %s; %s",
+          not.lock(),
+          not.token(),
+          heldBy(not));
     }
     if ((request.op() == Op.RESET_JOB || request.op() == Op.REPAIR_JOB)
         && result instanceof CommandResult.InUse use) {
@@ -111,7 +128,11 @@ public final class Replies {
       }
       case FORCE_RELEASED -> {
         CommandResult.ForceReleased forced = (CommandResult.ForceReleased) result;
-        yield new Reply.ForceReleased(forced.lock().value(), forced.holders(), false);
+        yield new Reply.ForceReleased(
+            forced.lock().value(),
+            forced.holders(),
+            false,
+            delay(context.machine().locks().delayMillis(forced.lock())));
       }
       case RESIZED -> {
         CommandResult.Resized done = (CommandResult.Resized) result;
@@ -180,7 +201,7 @@ public final class Replies {
       case PUBLISHED -> new Reply.Published(((Reply.Published) reply).lock(), true);
       case FORCE_RELEASED -> {
         Reply.ForceReleased forced = (Reply.ForceReleased) reply;
-        yield new Reply.ForceReleased(forced.lock(), forced.released(), true);
+        yield new Reply.ForceReleased(forced.lock(), forced.released(), true, forced.delayMillis());
       }
       case RESIZED -> {
         Reply.Resized done = (Reply.Resized) reply;
@@ -382,6 +403,10 @@ public final class Replies {
         field,
         value == null ? null : value.toString(),
         String.format(Locale.ROOT, sentence, parts));
+  }
+
+  private @Nullable Long delay(long millis) {
+    return Feature.REVOCATION_DELAY.isIn(context.machine().level()) ? Long.valueOf(millis) : null;
   }
 
   private static Reply.Failed notHolder(CommandResult.NotHolder not) {
@@ -620,6 +645,9 @@ public final class Replies {
       return "it is free";
     }
     Holder first = not.holders().get(0);
+    if (first.revoked() && not.holderCount() == 1) {
+      return "an administrator has revoked token " + first.token();
+    }
     return "session "
         + first.session()
         + ", owner "

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Says why a hold has ended, where the type of its event does not.
  *
  * <p>At the maximum hold time, a client library releases the lock under its running work, a TTL
- * before the service would end the hold. The log has an ordinary release for that. So <b>a release
- * after the maximum hold time, by the times in the log, has that cause</b>. A peer that has the
- * grant only from a snapshot does not know its time, and reports an ordinary release.
+ * before the service would end the hold. Not every such release says so. So <b>a release after the
+ * maximum hold time, by the times in the log, has that cause too</b>. A peer that has the grant
+ * only from a snapshot does not know its time, and reports an ordinary release.
  */
 final class HoldEnds {
   /** The logged time at which each hold reaches its maximum hold time. */
@@ -44,7 +44,8 @@ final class HoldEnds {
     return switch (freed.cause()) {
       case EXPIRED -> Cause.SESSION_EXPIRED;
       case CLOSED -> Cause.SESSION_CLOSED;
-      case HOLD_EXPIRED -> Cause.MAX_HOLD;
+      case HOLD_EXPIRED, RELEASED_AT_MAX_HOLD -> Cause.MAX_HOLD;
+      case DELAY_ENDED -> Cause.DELAY_ENDED;
       case RELEASED -> due != null && timeMillis >= due ? Cause.MAX_HOLD : null;
       case FORCED -> null;
     };

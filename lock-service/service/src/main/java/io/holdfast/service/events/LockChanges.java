@@ -51,7 +51,7 @@ final class LockChanges {
   private Event.LockChanged freed(LockEvent.Freed freed, @Nullable Cause cause) {
     Change change =
         switch (freed.cause()) {
-          case RELEASED -> Change.RELEASED;
+          case RELEASED, RELEASED_AT_MAX_HOLD, DELAY_ENDED -> Change.RELEASED;
           case EXPIRED, CLOSED, HOLD_EXPIRED -> Change.EXPIRED;
           case FORCED -> Change.FORCED;
         };

@@ -8,6 +8,7 @@ import io.holdfast.api.Request;
 import io.holdfast.api.SessionEnd;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.SessionQueries;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
 import io.holdfast.locks.command.LockEvent;
@@ -271,6 +272,10 @@ public final class LeaderRequests {
       finish(call, refusal);
       return;
     }
+    proposeOrRefuse(call, session);
+  }
+
+  private void proposeOrRefuse(Call call, long session) {
     try {
       if (Commands.opensItsSession(call.request())) {
         acquireWithNewSession(call);
@@ -304,6 +309,8 @@ public final class LeaderRequests {
         () -> {
           if (context.machine().sessions().find(session).isPresent()) {
             write(call);
+          } else if (mayEndDelay(call, session)) {
+            proposeOrRefuse(call, session);
           } else if (call.request() instanceof Request.CloseSession) {
             finish(call, replies.of(call.request(), session, closeOfAbsent(session)));
           } else {
@@ -311,6 +318,18 @@ public final class LeaderRequests {
                 call, Replies.sessionEnded(session, "is not open: it has ended or never existed"));
           }
         });
+  }
+
+  /** The revoked holds of an ended session still keep their locks, until the log frees them. */
+  private boolean mayEndDelay(Call call, long session) {
+    boolean asks =
+        (call.request() instanceof Request.Release release && release.workEnded())
+            || (call.request() instanceof Request.CloseSession close && close.now());
+    SessionQueries sessions = context.machine().sessions();
+    return asks
+        && sessions.delayMillis(session) > 0
+        && (sessions.principalOfEnded(session).equals(Optional.of(call.principal()))
+            || isAdministratorsEnd(call));
   }
 
   /** Not through the log, where another principal's opening with this id may come first. */

@@ -38,7 +38,7 @@ final class LockTimes {
       }
     } else if (event instanceof LockEvent.WaitEnded ended) {
       queuedNanos.remove(ended.request());
-    } else if (event instanceof LockEvent.Freed freed) {
+    } else if (event instanceof LockEvent.Freed freed && !freed.holder().revoked()) {
       long millis = clock.millisSince(freed.holder().grantedAt());
       metrics.record(PeerTimer.LOCK_HOLD, millis * 1_000_000);
     }

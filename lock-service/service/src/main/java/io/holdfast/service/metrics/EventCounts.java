@@ -9,13 +9,16 @@ final class EventCounts {
   static void count(LockEvent event, PeerMetrics metrics) {
     switch (event.kind()) {
       case GRANTED -> metrics.add(PeerCounter.GRANTS);
-      case FREED ->
-          metrics.add(
-              switch (((LockEvent.Freed) event).cause()) {
-                case RELEASED -> PeerCounter.RELEASES;
-                case FORCED -> PeerCounter.FORCED_RELEASES;
-                case EXPIRED, CLOSED, HOLD_EXPIRED -> PeerCounter.HOLDS_LOST;
-              });
+      case FREED -> {
+        switch (((LockEvent.Freed) event).cause()) {
+          case RELEASED, RELEASED_AT_MAX_HOLD -> metrics.add(PeerCounter.RELEASES);
+          case FORCED -> metrics.add(PeerCounter.FORCED_RELEASES);
+          case EXPIRED, CLOSED, HOLD_EXPIRED -> metrics.add(PeerCounter.HOLDS_LOST);
+          case DELAY_ENDED -> {
+            // Was counted when it was revoked.
+          }
+        }
+      }
       case QUEUED -> metrics.add(PeerCounter.WAITS);
       case WAIT_ENDED -> metrics.add(PeerCounter.WAITS_ENDED);
       case SESSION_OPENED -> metrics.add(PeerCounter.SESSIONS_OPENED);

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -206,7 +207,7 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     if (hold.end == null) {
       checkToken(use, hold);
     } else {
-      checkDistrusted(use, hold, hold.end);
+      checkDistrusted(use, hold, Objects.requireNonNullElse(hold.freedBy(), hold.end));
     }
     for (Use other : open) {
       if (other != use && !use.terms.shared() && other.trusts(hold)) {
@@ -255,6 +256,11 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     if (earlier.lease == null && open.contains(earlier)) {
       world.violate("cached-order", later + " overtakes " + earlier);
     }
+  }
+
+  @Override
+  public void delayEnded(Stake delay, Entry entry) {
+    open.forEach(use -> checkDistrusted(use, delay, entry));
   }
 
   /** Only an administrator can end a hold before its client has given it up. */

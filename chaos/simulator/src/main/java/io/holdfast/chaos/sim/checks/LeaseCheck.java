@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -182,6 +183,11 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
+  @Override
+  public void delayEnded(Stake delay, Entry entry) {
+    ended(delay, entry);
+  }
+
   /** The fiber gets a lease. */
   public void leased(Claim claim, Lease lease) {
     world.mix(lease.token());
@@ -214,7 +220,7 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
           "%s gets a valid lease by a request that left %d ms after %s ended %s"
               .formatted(claim, (askedNanos - hold.endedNanos) / MILLI, end.command(), hold));
     }
-    checkDistrusted(claim, lease, end);
+    checkDistrusted(claim, lease, Objects.requireNonNullElse(hold.freedBy(), end));
   }
 
   private void checkNotReported(Claim claim, Lease lease) {

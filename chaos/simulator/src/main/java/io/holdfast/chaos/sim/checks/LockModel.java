@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,10 +42,21 @@ final class LockModel {
     }
   }
 
-  record Hold(Ask ask, Grant grant, long index, boolean kept) {
+  record Hold(Ask ask, Grant grant, long index, boolean kept, boolean revoked) {
     Holder asHolder(Lock lock) {
       FencingToken token = new FencingToken(grant.token());
-      return new Holder(ask.session(), ask.owner(), token, lock.inForce(ask.mode()), index, kept);
+      return new Holder(
+          ask.session(),
+          ask.owner(),
+          token,
+          lock.inForce(ask.mode()),
+          index,
+          kept,
+          0,
+          "",
+          false,
+          0,
+          revoked);
     }
   }
 
@@ -188,7 +200,7 @@ final class LockModel {
     List<Grant> grants = new ArrayList<>();
     for (Lock lock : of(ask)) {
       Grant grant = new Grant(lock.name, ++lock.token);
-      lock.holds.add(new Hold(ask, grant, index, false));
+      lock.holds.add(new Hold(ask, grant, index, false, false));
       grants.add(grant);
     }
     return ask.request() instanceof Request.AcquireAll
@@ -198,10 +210,28 @@ final class LockModel {
 
   /** Ends a hold and its value. With {@code keeps}, the lock stays taken. */
   void end(Hold hold, boolean keeps) {
+    end(hold, keeps, false);
+  }
+
+  /** Ends a hold for an administrator, and keeps the lock taken. */
+  void delay(Hold hold) {
+    end(hold, true, true);
+  }
+
+  /** Frees the locks that a session's revoked holds keep. */
+  void endDelays(long session, Predicate<Grant> which) {
+    all()
+        .forEach(
+            lock ->
+                lock.holds.removeIf(
+                    it -> it.revoked() && it.ask().session() == session && which.test(it.grant())));
+  }
+
+  private void end(Hold hold, boolean keeps, boolean revoked) {
     Lock lock = get(hold.grant().lock());
     lock.value = null;
     if (keeps) {
-      Hold kept = new Hold(hold.ask(), hold.grant(), hold.index(), true);
+      Hold kept = new Hold(hold.ask(), hold.grant(), hold.index(), true, revoked);
       lock.holds.set(lock.holds.indexOf(hold), kept);
     } else {
       lock.holds.remove(hold);

@@ -167,8 +167,9 @@ final class LogReplay implements ProtocolModel.Choices {
       return opening == null ? null : open(it.principal(), opening, it.metadata());
     } else if (command instanceof Command.ForceRelease it) {
       Lock lock = model.locks.get(it.lock().value());
-      return once(
-          it.nonce(), new Request.ForceRelease(lock.name, null), () -> model.forceRelease(lock));
+      long token = it.token() == null ? 0 : it.token().value();
+      Request force = new Request.ForceRelease(lock.name, null, token, !it.delayed());
+      return once(it.nonce(), force, () -> model.forceRelease(lock, token, it.delayed()));
     } else if (command instanceof Command.Resize it) {
       Lock lock = model.locks.get(it.lock().value());
       Request resize = new Request.Resize(lock.name, it.limit(), null);

@@ -147,6 +147,11 @@ public final class Observers implements Ledger.Listener, ServicePeer.Listener, C
     note(stake, entry.index(), false);
   }
 
+  @Override
+  public void delayEnded(Ledger.Stake delay, Ledger.Entry entry) {
+    note(delay, entry.index(), false);
+  }
+
   private void note(Ledger.Stake stake, long index, boolean granted) {
     if (stake.isHold() && stake.lock.value().startsWith(WATCHED)) {
       Seen seen = new Seen(index, stake.lock.value(), stake.token, granted);

@@ -319,7 +319,7 @@ final class PeriodLog implements Ledger.Listener {
     long period = claimOf(asked).periodMillis();
     return cluster.ledger().open().stream()
         .filter(it -> it.isHold() && it.lock.equals(asked.items().get(0).lock()))
-        .anyMatch(it -> !it.isKept() || claimOf(it.asked).periodMillis() >= period);
+        .anyMatch(it -> !it.isKept() || it.isDelay || claimOf(it.asked).periodMillis() >= period);
   }
 
   private void reset(Command.ResetJob reset, CommandResult result) {
@@ -358,6 +358,7 @@ final class PeriodLog implements Ledger.Listener {
   private void remove(String lock) {
     modelOf(lock).reset();
     if (cluster.ledger().open().stream()
+        .filter(it -> !it.isDelay)
         .anyMatch(it -> it.isKept() && it.asked.period() != null && it.lock.value().equals(lock))) {
       world.violate(CHECK, "the retry delay of " + lock + " outlasts its record");
     }

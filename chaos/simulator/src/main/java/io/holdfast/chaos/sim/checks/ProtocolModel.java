@@ -78,13 +78,20 @@ final class ProtocolModel {
   /** Applies a request of a known session. The caller must then {@link #handOver}. */
   List<Reply> apply(Request request) {
     SessionModel session = session(request.session());
-    if (request instanceof Request.CloseSession) {
+    if (request instanceof Request.Release release && release.workEnded()) {
+      locks.endDelays(session.id, new Grant(release.lock(), release.token())::equals);
+    }
+    if (request instanceof Request.CloseSession close) {
+      locks.endDelays(session.id, any -> close.now());
       if (!session.living) {
         return Responses.afterEnd(session, request);
       }
       session.closed = true;
       session.wanted |=
           !locks.holdsOf(session.id).isEmpty() || !locks.waitsOf(session.id).isEmpty();
+      if (close.revoke()) {
+        locks.holdsOf(session.id).forEach(locks::delay);
+      }
       end(session);
       return List.of(new Reply.SessionClosed(session.id));
     }
@@ -322,6 +329,10 @@ final class ProtocolModel {
 
   void revoke(Hold hold, Revocation reason) {
     locks.end(hold, false);
+    reportLoss(hold, reason);
+  }
+
+  private void reportLoss(Hold hold, Revocation reason) {
     if (!hold.kept()) {
       Ask ask = hold.ask();
       Grant grant = hold.grant();
@@ -332,9 +343,24 @@ final class ProtocolModel {
     }
   }
 
-  Reply forceRelease(Lock lock) {
-    List<Hold> holds = List.copyOf(lock.holds);
-    holds.forEach(hold -> revoke(hold, Revocation.FORCED));
+  /**
+   * @param token 0 for all holds
+   */
+  Reply forceRelease(Lock lock, long token, boolean delayed) {
+    List<Hold> named =
+        lock.holds.stream().filter(it -> token == 0 || it.grant().token() == token).toList();
+    if (token != 0 && named.isEmpty()) {
+      return failed(ErrorCode.NOT_HOLDER);
+    }
+    List<Hold> holds = named.stream().filter(it -> !(delayed && it.revoked())).toList();
+    for (Hold hold : holds) {
+      if (delayed && !hold.kept()) {
+        locks.delay(hold);
+        reportLoss(hold, Revocation.FORCED);
+      } else {
+        revoke(hold, Revocation.FORCED);
+      }
+    }
     return new Reply.ForceReleased(lock.name, holds.size(), false);
   }
 

@@ -80,7 +80,11 @@ final class Responses {
           it.lock().value(),
           it.owner(),
           it.token().value(),
-          it.keepMillis());
+          it.keepMillis(),
+          null,
+          null,
+          it.workEnded(),
+          it.maxHold());
     } else if (command instanceof Command.Publish it) {
       return new Request.Publish(
           it.request().session(),
@@ -94,7 +98,10 @@ final class Responses {
       return new Request.CancelWait(it.session(), it.waiting());
     }
     return command instanceof Command.CloseSession it
-        ? new Request.CloseSession(it.session())
+        ? new Request.CloseSession(
+            it.session(),
+            it.closing() == Command.Closing.DELAYED,
+            it.closing() == Command.Closing.NOW)
         : null;
   }
 
@@ -124,6 +131,8 @@ final class Responses {
       return List.of(identity(it), ownId, it.acknowledgedBelow(), it.session());
     } else if (request instanceof Request.Resize it) {
       return List.of(it.op(), it.lock(), it.limit());
+    } else if (request instanceof Request.CloseSession it) {
+      return List.of(it.op(), it.session());
     }
     return request instanceof Request.ForceRelease it ? List.of(it.op(), it.lock()) : request;
   }
@@ -300,6 +309,10 @@ final class Responses {
           map(it.waiters(), Responses::gist),
           it.waiting(),
           it.value());
+    } else if (reply instanceof Reply.ForceReleased it) {
+      return List.of(it.kind(), it.lock(), it.released(), it.repeated());
+    } else if (reply instanceof Reply.SessionClosed it) {
+      return List.of(it.kind(), it.session());
     } else if (reply instanceof Reply.LockPage it) {
       return List.of(it.kind(), map(it.locks(), Responses::gist), it.more());
     } else if (reply instanceof Reply.KeptAlive it) {
@@ -334,7 +347,14 @@ final class Responses {
   private static Object gist(@Nullable Holder it) {
     return it == null
         ? ""
-        : List.of(it.session(), it.owner(), it.token(), it.mode(), it.grantedAt(), it.kept());
+        : List.of(
+            it.session(),
+            it.owner(),
+            it.token(),
+            it.mode(),
+            it.grantedAt(),
+            it.kept(),
+            it.revoked());
   }
 
   private static Object gist(@Nullable Waiter it) {

@@ -136,6 +136,11 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
   }
 
   @Override
+  public void delayEnded(Stake delay, Entry entry) {
+    touched.add(delay.session.account());
+  }
+
+  @Override
   public void applied(Entry entry) {
     Command command = entry.command();
     if (command instanceof Command.Configure || command instanceof Command.Activate) {

@@ -21,7 +21,8 @@ import java.util.Map;
  *
  * <p>Never early: a hold ends by its release, a forced release or the end of its session, or else
  * not before its longest time plus 6% and one TTL. A kept lock and a bounded wait get their whole
- * time.
+ * time. A revoked hold keeps its lock for one TTL, unless its work has ended or an administrator
+ * says "now".
  *
  * <p>Not late: once the time plus {@link #LATE_MILLIS} has passed since the leading process applied
  * the entry that began it, the end must be committed within {@link #ROUNDS_MAX} rounds. A round is
@@ -131,6 +132,17 @@ public final class TimedEnds implements Ledger.Listener {
     start(hold, entry, hold.keepMillis);
   }
 
+  @Override
+  public void delayBegan(Stake delay, Entry entry) {
+    kept(delay, entry);
+  }
+
+  @Override
+  public void delayEnded(Stake delay, Entry entry) {
+    world.coverage().mark("revocation: delay ended by " + entry.command().kind());
+    ended(delay, entry);
+  }
+
   private void start(Stake stake, Entry entry, long millis) {
     timers.put(stake, new Timer(entry, millis, clocks.fastestNanos()));
   }
@@ -181,8 +193,11 @@ public final class TimedEnds implements Ledger.Listener {
 
   /** Whether the entry may end the hold at any time. */
   private static boolean isAskedFor(Stake hold, Entry entry) {
+    if (hold.isDelay) {
+      return endsDelay(hold, entry.command());
+    }
     if (entry.command() instanceof Command.ForceRelease force) {
-      return force.lock().equals(hold.lock);
+      return names(force, hold) && (hold.delay != null) == (force.delayed() && !hold.isKept());
     }
     if (hold.isKept()) {
       return false;
@@ -193,7 +208,28 @@ public final class TimedEnds implements Ledger.Listener {
           && release.request().session() == hold.session.id()
           && release.keepMillis() == 0;
     }
-    return Ledger.endsSession(entry, hold.session.id());
+    boolean delays =
+        entry.command() instanceof Command.CloseSession close
+            && close.closing() == Command.Closing.DELAYED;
+    return Ledger.endsSession(entry, hold.session.id()) && (hold.delay != null) == delays;
+  }
+
+  private static boolean names(Command.ForceRelease force, Stake hold) {
+    return force.lock().equals(hold.lock)
+        && (force.token() == null || force.token().value() == hold.token);
+  }
+
+  private static boolean endsDelay(Stake delay, Command command) {
+    if (command instanceof Command.Release release) {
+      return release.workEnded()
+          && release.lock().equals(delay.lock)
+          && release.token().value() == delay.token
+          && release.request().session() == delay.session.id();
+    }
+    return (command instanceof Command.ForceRelease force
+            && names(force, delay)
+            && !force.delayed())
+        || command.equals(new Command.CloseSession(delay.session.id(), Command.Closing.NOW));
   }
 
   /** A timeout may also grant the waits behind its own, which end as well. */

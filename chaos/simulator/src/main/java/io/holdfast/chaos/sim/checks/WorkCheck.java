@@ -109,6 +109,10 @@ public final class WorkCheck {
     if (work.use.host.isClosed()) {
       checkKept(work, holdOf(lease));
     }
+    Stake delay = holdOf(lease).delay;
+    if (delay != null && delay.end != null && delay.end.command() instanceof Command.Release) {
+      world.violate("work", work + " still ran when its client reported its end");
+    }
     work.outcome = outcome;
     work.endedNanos = world.now();
     work.validAtEnd = lease.isValid();

@@ -91,7 +91,7 @@ public final class RequestGenerator implements Ledger.Listener {
     add(2, () -> send(publish(stake(Stake::isHold))));
     add(3, () -> send(read()));
     add(2, () -> send(administer()));
-    add(1, () -> send(random.nextInt(3) == 0 ? new Request.CloseSession(session()) : acquire(0)));
+    add(1, () -> send(random.nextInt(3) == 0 ? close() : acquire(0)));
     add(1, this::flood);
     add(dense ? 1 : 0, this::crowd);
     step(dense ? 20 : SeededRandom.oneOf(random, 50, 100, 200));
@@ -298,7 +298,11 @@ public final class RequestGenerator implements Ledger.Listener {
         hold.lock.value(),
         "main",
         hold.token,
-        keeps ? 1 + random.nextInt(500) : 0);
+        keeps ? 1 + random.nextInt(500) : 0,
+        null,
+        null,
+        hold.isDelay && random.nextBoolean(),
+        false);
   }
 
   private Request publish(@Nullable Stake hold) {
@@ -354,8 +358,25 @@ public final class RequestGenerator implements Ledger.Listener {
     return switch (random.nextInt(5)) {
       case 0, 1 -> resize(id);
       case 2, 3 -> new Request.Forget(any(locks));
-      default -> new Request.ForceRelease(any(locks), id);
+      default -> force(id);
     };
+  }
+
+  private Request close() {
+    return new Request.CloseSession(session(), random.nextBoolean(), random.nextInt(4) == 0);
+  }
+
+  /** Below its level, a token is refused. */
+  private Request force(@Nullable RequestId id) {
+    boolean now = random.nextBoolean();
+    List<Stake> holds = stakes().stream().filter(Stake::isHold).toList();
+    if (holds.isEmpty()
+        || random.nextBoolean()
+        || !Feature.REVOCATION_DELAY.isIn(cluster.ledger().level())) {
+      return new Request.ForceRelease(any(locks), id, 0, now);
+    }
+    Stake hold = any(holds);
+    return new Request.ForceRelease(hold.lock.value(), id, hold.token + (odd() ? 1 : 0), now);
   }
 
   private Request resize(@Nullable RequestId id) {

@@ -129,6 +129,12 @@ public final class Ledger implements ServicePeer.Listener {
      */
     public long confirmedIndex;
 
+    /** Of a revoked hold: what keeps its lock afterwards. It counts as a kept hold of its own. */
+    public @Nullable Stake delay;
+
+    /** Whether it is the {@link #delay} of a hold. */
+    public boolean isDelay;
+
     public long beganNanos;
     public @Nullable Entry end;
     public long endedNanos;
@@ -166,6 +172,11 @@ public final class Ledger implements ServicePeer.Listener {
               || end.command() instanceof Command.CloseSession);
     }
 
+    /** The entry that gave its lock to others; null while it is held, kept or delayed. */
+    public @Nullable Entry freedBy() {
+      return delay == null ? end : delay.end;
+    }
+
     /** Whether it is a period whose attempt counts only from the confirmation of its start. */
     public boolean needsConfirmation() {
       return confirmedIndex != 0;
@@ -196,6 +207,11 @@ public final class Ledger implements ServicePeer.Listener {
 
     /** A hold was released, and its lock stays taken. */
     default void kept(Stake hold, Entry entry) {}
+
+    /** A hold has ended by a revocation, and its {@link Stake#delay} begins. */
+    default void delayBegan(Stake delay, Entry entry) {}
+
+    default void delayEnded(Stake delay, Entry entry) {}
 
     /** A lock after the entry, and those of its holders that the entry granted. */
     default void changed(LockView view, List<Holder> granted) {}
@@ -334,17 +350,16 @@ public final class Ledger implements ServicePeer.Listener {
     List<Stake> before = open.stream().filter(stake -> stake.lock.equals(view.name())).toList();
     for (Stake stake : before) {
       if (!stands(stake, view)) {
-        open.remove(stake);
-        stake.end = entry;
-        stake.endedNanos = world.now();
-        stake.endedAtLevel = level;
-        tell(it -> it.ended(stake, entry));
+        end(stake, view, entry);
       }
     }
     List<Holder> granted = new ArrayList<>();
     for (Holder holder : view.holders()) {
       long token = holder.token().value();
       Stake hold = holds.get(new HoldId(view.name().value(), token));
+      if (holder.revoked() && hold != null && hold.delay != null && hold.delay.end == null) {
+        continue;
+      }
       if (hold == null || hold.end != null) {
         granted.add(holder);
         tokenMax = Math.max(tokenMax, token);
@@ -368,9 +383,34 @@ public final class Ledger implements ServicePeer.Listener {
     tell(it -> it.changed(view, granted));
   }
 
+  private void end(Stake stake, LockView view, Entry entry) {
+    open.remove(stake);
+    stake.end = entry;
+    stake.endedNanos = world.now();
+    stake.endedAtLevel = level;
+    if (stake.isDelay) {
+      tell(it -> it.delayEnded(stake, entry));
+      return;
+    }
+    for (Holder holder : view.holders()) {
+      if (holder.token().value() == stake.token) {
+        Stake delay =
+            new Stake(stake.lock, stake.asked, stake.mode, stake.session, stake.index, holder);
+        delay.isDelay = true;
+        delay.keepMillis = stake.session.ttlMillis();
+        delay.beganNanos = world.now();
+        stake.delay = delay;
+        open.add(delay);
+      }
+    }
+    tell(it -> it.ended(stake, entry));
+    Optional.ofNullable(stake.delay).ifPresent(delay -> tell(it -> it.delayBegan(delay, entry)));
+  }
+
   private static boolean stands(Stake stake, LockView view) {
     return stake.isHold()
-        ? view.holders().stream().anyMatch(it -> it.token().value() == stake.token)
+        ? view.holders().stream()
+            .anyMatch(it -> it.token().value() == stake.token && it.revoked() == stake.isDelay)
         : view.waiters().stream().anyMatch(it -> it.queuedAt() == stake.index);
   }
 

@@ -84,14 +84,16 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
 
   void revoke(Stake stake, Random choices) {
     if (choices.nextInt(4) == 0) {
-      administrator.insist(new Request.CloseSession(stake.session.id()), reply -> {});
+      long session = stake.session.id();
+      administrator.insist(new Request.CloseSession(session, true, session % 3 == 0), reply -> {});
     } else {
       forceRelease(stake.lock.value(), choices);
     }
   }
 
   void forceRelease(String lock, Random choices) {
-    Request force = new Request.ForceRelease(lock, RequestId.of("force-" + ++lastId));
+    Request force =
+        new Request.ForceRelease(lock, RequestId.of("force-" + ++lastId), 0, lastId % 3 == 0);
     long againNanos = choices.nextLong(ttlNanos);
     administrator.insist(
         force,

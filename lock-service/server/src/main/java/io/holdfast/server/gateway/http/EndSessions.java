@@ -17,13 +17,19 @@ final class EndSessions implements HttpCall.Responder {
   private static final int PAGE = 1_000;
 
   private final String principal;
+  private final boolean now;
+
+  /** The longest delay so far; null once a session has ended below the level that has delays. */
+  private @Nullable Long delayMillis = 0L;
+
   private long after;
   private boolean hasMore;
   private int unanswered;
   private int ended;
   private Reply.@Nullable Failed failure;
 
-  private EndSessions(String principal) {
+  private EndSessions(String principal, boolean now) {
+    this.now = now;
     this.principal = principal;
   }
 
@@ -31,12 +37,15 @@ final class EndSessions implements HttpCall.Responder {
    * @param principal whose sessions; required, so that a forgotten parameter cannot end all
    *     sessions
    */
-  static void begin(HttpCall call, @Nullable String principal) {
+  static void begin(HttpCall call, @Nullable String principal, String now) {
     if (principal == null || principal.isEmpty()) {
       throw HttpProblem.invalid(
           "principal", principal, "is required: the name of the principal whose sessions to end");
     }
-    EndSessions sessions = new EndSessions(principal);
+    if (!now.equals("true") && !now.equals("false")) {
+      throw HttpProblem.invalid("now", now, "must be true or false");
+    }
+    EndSessions sessions = new EndSessions(principal, now.equals("true"));
     call.admit();
     call.expect(sessions);
     sessions.ask(call, List.of(new Request.ListSessions(0, PAGE, false)));
@@ -56,8 +65,11 @@ final class EndSessions implements HttpCall.Responder {
       close(call, page);
       return;
     }
-    if (reply instanceof Reply.SessionClosed) {
+    if (reply instanceof Reply.SessionClosed closed) {
       ended++;
+      Long delay = closed.delayMillis();
+      delayMillis =
+          delay == null || delayMillis == null ? null : Long.valueOf(Math.max(delay, delayMillis));
     } else if (reply instanceof Reply.Failed failed) {
       failure = failed;
     }
@@ -70,7 +82,7 @@ final class EndSessions implements HttpCall.Responder {
     List<Request> closings =
         page.sessions().stream()
             .filter(session -> principal.equals(session.principal()))
-            .<Request>map(session -> new Request.CloseSession(session.session()))
+            .<Request>map(session -> new Request.CloseSession(session.session(), true, now))
             .toList();
     hasMore = page.more();
     if (!page.sessions().isEmpty()) {
@@ -92,10 +104,11 @@ final class EndSessions implements HttpCall.Responder {
       call.end(failure);
     } else {
       AuditLog.did(call.actor(), "endSessions", progress(), call.answeredIndex());
+      String delay = delayMillis == null ? "" : ",\"delayMillis\":" + delayMillis;
       call.end(
           200,
           StatusPages.JSON,
-          Buffer.buffer("{\"result\":\"sessionsEnded\",\"sessions\":" + ended + "}"));
+          Buffer.buffer("{\"result\":\"sessionsEnded\",\"sessions\":" + ended + delay + "}"));
     }
   }
 
@@ -105,6 +118,6 @@ final class EndSessions implements HttpCall.Responder {
   }
 
   private String progress() {
-    return ended + " sessions of " + principal;
+    return ended + " sessions of " + principal + (now ? ", without a delay" : "");
   }
 }

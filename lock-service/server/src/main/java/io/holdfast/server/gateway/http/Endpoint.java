@@ -17,8 +17,9 @@ enum Endpoint {
   LIST_SESSIONS(HttpMethod.GET, "/v1/sessions", Op.LIST_SESSIONS, "after", "max", "stale"),
   KEEP_ALIVE(HttpMethod.POST, "/v1/sessions/{session}/keepalive", Op.KEEP_ALIVE),
   GET_SESSION(HttpMethod.GET, "/v1/sessions/{session}", Op.GET_SESSION, "stale"),
-  CLOSE_SESSION(HttpMethod.DELETE, "/v1/sessions/{session}", Op.CLOSE_SESSION, "reason"),
-  END_SESSIONS(HttpMethod.DELETE, "/v1/sessions", null, "principal", "reason"),
+  CLOSE_SESSION(
+      HttpMethod.DELETE, "/v1/sessions/{session}", Op.CLOSE_SESSION, "revoke", "now", "reason"),
+  END_SESSIONS(HttpMethod.DELETE, "/v1/sessions", null, "principal", "now", "reason"),
   LIST_LOCKS(
       HttpMethod.GET, "/v1/locks", Op.LIST_LOCKS, "prefix", "order", "after", "max", "stale"),
   GET_LOCK(HttpMethod.GET, "/v1/locks/{lock}", Op.GET_LOCK, "stale"),

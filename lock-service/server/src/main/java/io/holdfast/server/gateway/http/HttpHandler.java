@@ -9,6 +9,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.server.console.ConsoleFiles;
 import io.holdfast.server.gateway.access.Gatekeeper;
+import io.holdfast.server.gateway.access.JsonText;
 import io.holdfast.server.gateway.connection.GatewayCounter;
 import io.holdfast.server.gateway.connection.GatewayParts;
 import io.holdfast.server.security.Principal;
@@ -87,7 +88,7 @@ public final class HttpHandler {
         administratorOnly(call, principal);
         Map<String, String> given = Parameters.of(endpoint, call.request());
         call.because(given.get(Parameters.REASON));
-        EndSessions.begin(call, given.get("principal"));
+        EndSessions.begin(call, given.get("principal"), given.getOrDefault("now", "false"));
       }
       case METRICS -> pages.metrics(call, principal);
       case HEALTH_LIVE -> pages.live(call);
@@ -253,6 +254,7 @@ public final class HttpHandler {
       case WATCH -> watch(call, (Request.Watch) request);
       case LIST_LOCKS -> call.ask(request, HttpHandler::listed);
       case CLUSTER -> call.ask(request, HttpHandler::described);
+      case FORCE_RELEASE -> call.ask(request, HttpHandler::forced);
       default -> call.ask(request, HttpCall.ANSWER_ENDS);
     }
   }
@@ -262,6 +264,15 @@ public final class HttpHandler {
         && page.locks().isEmpty()
         && Parameters.hasPlusInName(call.request())) {
       call.end(200, StatusPages.JSON, JsonBody.extended(page, "hint", Parameters.PLUS_HINT));
+    } else {
+      call.end(reply);
+    }
+  }
+
+  private static void forced(HttpCall call, Reply reply) {
+    if (reply instanceof Reply.ForceReleased forced && forced.delayMillis() == null) {
+      String hint = JsonText.quoted(Reply.ForceReleased.NO_DELAY);
+      call.end(200, StatusPages.JSON, JsonBody.extended(forced, "hint", hint));
     } else {
       call.end(reply);
     }
