@@ -21,7 +21,7 @@ CONSTANTS
   Faults,
   Off           \* the names of the rules that are disabled
 
-ASSUME Faults \subseteq {"time", "late-renewal", "election", "reconnect", "force"}
+ASSUME Faults \subseteq {"time", "late-renewal", "election", "reconnect", "force", "force-now"}
 ASSUME Caches => MaxHold = 0
 
 Rule(name) == name \notin Off
@@ -45,6 +45,10 @@ HeldInAnswer == Rule("HeldInAnswer")        \* a repeated grant says whether its
 RememberRevoked == Rule("RememberRevoked")  \* a revocation may overtake its grant
 CompareHolds == Rule("CompareHolds")        \* after a reconnect, leases are compared with holds
 
+\* Forced releases
+Delay == Rule("Delay")                      \* a revoked hold keeps the lock for one TTL
+LostInKeepAlive == Rule("LostInKeepAlive")  \* and every later keep-alive reports its loss
+
 \* Cached locks
 AfterLocalLease == Rule("AfterLocalLease")  \* a recalled hold is released after its local lease
 NoneAfterRecall == Rule("NoneAfterRecall")  \* and begins no further one
@@ -57,7 +61,7 @@ VARIABLES
   expiry,    \* whether an expiry of the session is appended and not committed
   ends,      \* holds whose release or timed end is on its way into the log
   leader,
-  holdLeft,  \* the timer of a timed hold; every peer runs it, so it survives elections
+  holdLeft,  \* the timer of a timed or revoked hold; every peer runs it, so it survives elections
   keepAlive, \* the one in flight
   inbox,     \* answers and events on their way to the client, in any order
   attached,  \* whether the session's events go to the client's connection
@@ -73,7 +77,7 @@ Life == IF Margin THEN Ttl - 1 ELSE Ttl
 Allowance == Ttl \div 2
 FullBudget == IF MaxHold = 0 THEN 0 ELSE MaxHold + Allowance
 
-NoKeepAlive == [at |-> "none", age |-> 0, mark |-> FALSE]
+NoKeepAlive == [at |-> "none", age |-> 0, mark |-> FALSE, lost |-> 0]
 NoLease == [held |-> FALSE,     \* whether the client has a hold that it has not given up
             inUse |-> FALSE,    \* whether the application has a lease of it
             retired |-> FALSE,  \* whether that lease is the last; always so for a plain hold
@@ -92,7 +96,9 @@ Init ==
   /\ log = [open |-> TRUE,      \* the session
             hold |-> 0, cached |-> FALSE, rival |-> "idle",
             answer |-> "none",  \* stored for the client's latest request
-            forced |-> FALSE]   \* whether an administrator ended that request's hold
+            revoked |-> 0,      \* the hold that has ended, and still keeps the lock
+            forced |-> FALSE,   \* whether an administrator ended that request's hold
+            now |-> FALSE]      \* and freed the lock without the delay
   /\ expiry = FALSE /\ ends = {} /\ holdLeft = 0
   /\ leader = [ready |-> TRUE, live |-> TRUE, left |-> Ttl, deposed |-> FALSE,
                sinceOpening |-> IF FullTtl THEN 0 ELSE Ttl]
@@ -144,7 +150,8 @@ LeaderTakesKeepAlive ==
 ConfirmKeepAlive ==
   /\ keepAlive.at = "leader" /\ log.open /\ (leader.live \/ ~NotIfExpiring)
   /\ keepAlive' = [keepAlive EXCEPT !.at = "answered",
-                                    !.mark = MaxHold > 0 /\ client.asking /\ log.answer # "granted"]
+                                    !.mark = MaxHold > 0 /\ client.asking /\ log.answer # "granted",
+                                    !.lost = IF log.forced /\ LostInKeepAlive THEN client.request ELSE 0]
   /\ UNCHANGED <<log, expiry, ends, leader, holdLeft, inbox, attached, client, lease>>
 
 DeposedLeaderAnswers ==  \* it cannot complete a round that begins now
@@ -156,12 +163,15 @@ DeposedLeaderAnswers ==  \* it cannot complete a round that begins now
 (* broke, as if a peer that forwards keep-alives also applied the log.       *)
 KeepAliveAnswered ==
   /\ keepAlive.at = "answered" /\ Renews
-  /\ LET mark == IF LogMarks THEN keepAlive.mark ELSE ~client.missed IN
-     client' = [client EXCEPT
-       !.life = Max(@, IF FromSending THEN Life - keepAlive.age ELSE Life),
-       !.budget = IF client.asking /\ mark THEN Max(@, Less(FullBudget, keepAlive.age)) ELSE @]
+  /\ LET mark == IF LogMarks THEN keepAlive.mark ELSE ~client.missed
+         lost == keepAlive.lost # 0 /\ keepAlive.lost = client.request IN
+     /\ client' = [client EXCEPT
+          !.life = Max(@, IF FromSending THEN Life - keepAlive.age ELSE Life),
+          !.budget = IF client.asking /\ mark THEN Max(@, Less(FullBudget, keepAlive.age)) ELSE @,
+          !.revoked = @ \/ (lost /\ client.asking)]
+     /\ lease' = IF lost THEN NoLease ELSE lease
   /\ keepAlive' = NoKeepAlive
-  /\ UNCHANGED <<log, expiry, ends, leader, holdLeft, inbox, attached, lease>>
+  /\ UNCHANGED <<log, expiry, ends, leader, holdLeft, inbox, attached>>
 
 ProposeExpiry ==
   /\ leader.ready /\ leader.live /\ leader.left = 0 /\ log.open
@@ -172,7 +182,7 @@ ProposeExpiry ==
 CommitExpiry ==  \* by the leader that proposed it or by a successor; the client hears nothing
   /\ expiry /\ expiry' = FALSE
   /\ log' = [log EXCEPT !.open = FALSE, !.hold = 0, !.cached = FALSE]
-  /\ holdLeft' = 0
+  /\ holdLeft' = IF log.revoked = 0 THEN 0 ELSE holdLeft
   /\ UNCHANGED <<ends, leader, keepAlive, inbox, attached, client, lease>>
 
 Elect ==
@@ -190,7 +200,7 @@ Lead ==  \* once its own entry is committed, an earlier expiry is committed too 
 -----------------------------------------------------------------------------
 (* The lock in the log: LockStateMachine, Timers, Subscriptions              *)
 
-Free == log.hold = 0 /\ log.rival # "holds"
+Free == log.hold = 0 /\ log.revoked = 0 /\ log.rival # "holds"
 Freed == [log EXCEPT !.hold = 0, !.cached = FALSE]
 Recalled == log.cached /\ log.rival = "waits"  \* derived: no entry records a recall
 
@@ -223,11 +233,28 @@ CommitEnd ==
     /\ UNCHANGED <<expiry, leader, keepAlive, attached, client, lease>>
 
 ForceRelease ==
+  \E now \in BOOLEAN :
+    /\ (IF now THEN "force-now" ELSE "force") \in Faults /\ log.hold # 0
+    /\ LET mine == log.hold = client.request IN
+       log' = [Freed EXCEPT !.forced = mine, !.now = now /\ mine,
+                            !.revoked = IF now THEN 0 ELSE log.hold]
+    /\ holdLeft' = IF now \/ ~Delay THEN 0 ELSE Ttl
+    /\ Tell(Revoked(log.hold))
+    /\ UNCHANGED <<expiry, ends, leader, keepAlive, attached, client, lease>>
+
+EndSession ==  \* by an administrator; the client hears nothing
   /\ "force" \in Faults /\ log.hold # 0
-  /\ log' = [Freed EXCEPT !.forced = (log.hold = client.request)]
-  /\ holdLeft' = 0
-  /\ Tell(Revoked(log.hold))
-  /\ UNCHANGED <<expiry, ends, leader, keepAlive, attached, client, lease>>
+  /\ log' = [Freed EXCEPT !.open = FALSE, !.revoked = log.hold]
+  /\ holdLeft' = IF Delay THEN Ttl ELSE 0
+  /\ UNCHANGED <<expiry, ends, leader, keepAlive, inbox, attached, client, lease>>
+
+(* The timer ends it, or a release. Here every release does, because a lease *)
+(* is given up before its release. Only work can outlast that.               *)
+EndDelay ==
+  /\ log.revoked # 0
+  /\ holdLeft = 0 \/ [hold |-> log.revoked, timed |-> FALSE] \in ends
+  /\ log' = [log EXCEPT !.revoked = 0] /\ holdLeft' = 0
+  /\ UNCHANGED <<expiry, ends, leader, keepAlive, inbox, attached, client, lease>>
 
 RivalQueues ==  \* a try on a cached lock queues too, and leaves after a short time
   /\ Caches /\ log.rival = "idle" /\ log' = [log EXCEPT !.rival = "waits"]
@@ -249,7 +276,7 @@ Acquire ==  \* news of earlier requests is ignored from now on
   /\ Alive /\ ~client.asking /\ ~lease.held /\ client.request < RequestsMax
   /\ client' = [client EXCEPT !.request = @ + 1, !.asking = TRUE, !.budget = FullBudget,
                               !.missed = ~attached, !.compare = FALSE]
-  /\ log' = [log EXCEPT !.answer = "queued", !.forced = FALSE]
+  /\ log' = [log EXCEPT !.answer = "queued", !.forced = FALSE, !.now = FALSE]
   /\ inbox' = {}
   /\ UNCHANGED <<expiry, ends, leader, holdLeft, keepAlive, attached, lease>>
 
@@ -330,7 +357,8 @@ Next ==
   \/ Tick
   \/ SendKeepAlive \/ LeaderTakesKeepAlive \/ ConfirmKeepAlive \/ DeposedLeaderAnswers
   \/ KeepAliveAnswered \/ ProposeExpiry \/ CommitExpiry \/ Elect \/ Lead
-  \/ GrantToClient \/ RepeatGrant \/ ProposeTimedEnd \/ CommitEnd \/ ForceRelease
+  \/ GrantToClient \/ RepeatGrant \/ ProposeTimedEnd \/ CommitEnd
+  \/ ForceRelease \/ EndSession \/ EndDelay
   \/ RivalQueues \/ GrantToRival \/ RivalLeaves
   \/ Acquire \/ TakeGrant \/ TakeRevocation \/ TakeRecall \/ Reuse \/ EndLease \/ Retire \/ Release
   \/ Reconnect \/ Attach \/ Compare
@@ -350,9 +378,9 @@ Relevant == Alive \/ (Renews /\ (log.open \/ keepAlive.at = "answered"))
 
 Conflict == Believes /\ log.rival = "holds"
 
-(* No conflicting grant while the client believes in its lease. A forced     *)
-(* release is exempt only if it came after the grant was reported.           *)
-NoConflict == Conflict => (log.forced /\ ~lease.stale)
+(* No conflicting grant while the client believes in its lease. Only a       *)
+(* forced release with `now` is exempt, if the grant was reported before it. *)
+NoConflict == Conflict => (log.now /\ ~lease.stale)
 
 (* Part of NoConflict: a grant that is repeated after its end is harmless.   *)
 NoStaleLease == ~(Conflict /\ lease.stale)
@@ -371,5 +399,6 @@ NeverRenewedByNewLeader ==
 NeverTakenByExpiry == ~(lease.inUse /\ ~log.open /\ log.rival = "holds")
 NeverTakenByTimer == ~(lease.inUse /\ Alive /\ log.rival = "holds")
 NeverLeasedByRepeat == [][~(TakeGrant /\ Believes' /\ client'.compare)]_vars
+NeverTakenAfterDelay == ~(Alive /\ log.forced /\ ends = {} /\ log.rival = "holds")
 NeverReusedWhileWanted == [][~(Reuse /\ Recalled)]_vars
 =============================================================================

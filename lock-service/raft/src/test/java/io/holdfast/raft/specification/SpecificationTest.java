@@ -61,7 +61,8 @@ class SpecificationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"Lease-sessions", "Lease-timed", "Lease-forced", "Lease-cached"})
+  @ValueSource(
+      strings = {"Lease-sessions", "Lease-timed", "Lease-forced", "Lease-revoked", "Lease-cached"})
   void theLeaseProtocolHolds(String model) throws Exception {
     assertThat(check(model, "")).contains("Model checking completed. No error");
   }
@@ -82,6 +83,8 @@ class SpecificationTest {
         arguments("HeldInAnswer", "forced", "NoConflict", "RepeatGrant"),
         arguments("RememberRevoked", "forced", "LossIsReported", "TakeRevocation"),
         arguments("CompareHolds", "forced", "LossIsReported", "Reconnect"),
+        arguments("Delay", "revoked", "NoConflict", "EndDelay"),
+        arguments("LostInKeepAlive", "revoked", "NoConflict", "KeepAliveAnswered"),
         arguments("AfterLocalLease", "cached", "NoConflict", "Release"),
         arguments("NoneAfterRecall", "cached", "RivalIsServed", "Reuse"),
         arguments("NotIfWanted", "cached", "RivalIsServed", "RivalQueues"),
@@ -158,6 +161,7 @@ class SpecificationTest {
     "sessions, INVARIANT, NeverTakenByExpiry",
     "timed,    INVARIANT, NeverTakenByTimer",
     "forced,   PROPERTY,  NeverLeasedByRepeat",
+    "revoked,  INVARIANT, NeverTakenAfterDelay",
     "cached,   PROPERTY,  NeverReusedWhileWanted",
   })
   @Tag("nightly")
