@@ -90,6 +90,10 @@ final class Guards {
       return output;
     }
 
+    boolean isUndone() {
+      return !open.contains(this);
+    }
+
     private void renew() {
       Duration interval = Duration.ofSeconds(leaseSeconds).dividedBy(RENEWALS_PER_LEASE);
       Shell impatient = shell.within(interval.multipliedBy(2));

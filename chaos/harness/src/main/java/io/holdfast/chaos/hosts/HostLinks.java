@@ -98,16 +98,18 @@ final class HostLinks implements Links {
     }
   }
 
-  /** One host's failure does not keep the others cut. */
+  /** One host's failure does not keep the others cut, and the next call retries it. */
   @Override
   public void heal() throws IOException, InterruptedException {
     IOException first = null;
     for (Cut cut : List.copyOf(cuts)) {
-      cuts.remove(cut);
       try {
         cut.guard().end();
       } catch (IOException e) {
         first = first == null ? e : first;
+      }
+      if (cut.guard().isUndone()) {
+        cuts.remove(cut);
       }
     }
     if (first != null) {

@@ -9,6 +9,15 @@ import java.util.function.Supplier;
  * that, and never beyond the duration that its {@link RunBudget} has stated. Thread-safe.
  */
 final class Deadline {
+  /** For writing the pages after the last search. */
+  private static final long PAGES_MILLIS = 5_000;
+
+  /** For all searches together, however long the cluster took to close. */
+  private static final long SEARCHES_MILLIS_MIN = 20_000;
+
+  /** Longer than any run, and far from an overflow. */
+  private static final long NEVER_MILLIS = Long.MAX_VALUE / 8;
+
   private final RunBudget budget;
   private final LongSupplier nowMillis;
 
@@ -20,6 +29,9 @@ final class Deadline {
 
   /** What the scenes have added, once they have begun. */
   private long scenesMillis;
+
+  /** When the checker's searches must have ended; negative before the first. */
+  private long searchesEndMillis = -1;
 
   private volatile Supplier<String> awaited = () -> "its faults to end";
 
@@ -74,8 +86,16 @@ final class Deadline {
             endMillis() > budget.endMillis() ? "its stated duration" : "5 min of its time limit");
   }
 
-  /** The time for the next search of the checker. */
-  Duration checkingTime() {
-    return RunBudget.checkingTime(endMillis() - nowMillis.getAsLong());
+  /**
+   * The time for the next search of the checker: most of what is left, so that one which cannot end
+   * leaves the others the time to find a violation.
+   */
+  synchronized Duration checkingTime() {
+    long now = nowMillis.getAsLong();
+    if (searchesEndMillis < 0) {
+      long end = Math.min(endMillis(), NEVER_MILLIS) + RunBudget.REPORT_MILLIS - PAGES_MILLIS;
+      searchesEndMillis = Math.max(end, now + SEARCHES_MILLIS_MIN);
+    }
+    return Duration.ofMillis(Math.max(0, searchesEndMillis - now) * 3 / 4);
   }
 }

@@ -109,15 +109,25 @@ abstract class Episode {
       error = e.toString();
     } finally {
       beforeHealing();
-      heal(injection, window);
-      if (error != null && isRepeated()) {
-        error = unlessServerEnded(error, reservation);
+      try {
+        heal(injection, window);
+        if (error != null && isRepeated()) {
+          error = unlessServerEnded(error, reservation);
+        }
+        if (error != null) {
+          haltUnlessRecovered(reservation.targets());
+        }
+        if (unhealedWhy != null && !hasLostPeer) {
+          window.close();
+        }
+      } catch (InterruptedException stopped) {
+        error = error == null ? "the run stopped while it was being healed" : error;
+        throw stopped;
+      } finally {
+        // A fault that is missing from the record would excuse nothing.
+        stopMillis = nowMillis();
+        afterHealing(injection == null ? voidWhy : injection.harmlessWhy().orElse(voidWhy));
       }
-      if (error != null) {
-        haltUnlessRecovered(reservation.targets());
-      }
-      stopMillis = nowMillis();
-      afterHealing(injection == null ? voidWhy : injection.harmlessWhy().orElse(voidWhy));
     }
   }
 
@@ -153,8 +163,8 @@ abstract class Episode {
       } catch (InterruptedException stopped) {
         interrupted = true;
       }
-      // What remains of the fault may end a server later. The run cannot be valid anyway.
-      if (unhealedWhy == null || isRepeated()) {
+      // What remains of the fault may end a server until its peers have recovered.
+      if (unhealedWhy == null) {
         window.close();
       }
       stage.recovery().faultEnded(nemesis.scope());

@@ -174,7 +174,8 @@ final class FaultDriver implements AutoCloseable {
 
   /** Whether the verdict needs the series, so that it may extend the run. */
   private static boolean isNeeded(List<Planned> series, Shared shared) {
-    return series.stream().anyMatch(it -> it.outlasts() || !shared.begun().contains(it.nemesis()));
+    return !shared.drawn()
+        || series.stream().anyMatch(it -> it.outlasts() || !shared.begun().contains(it.nemesis()));
   }
 
   /** Any other series must have the time to end. A replay leaves out none. */

@@ -181,6 +181,9 @@ final class Phases {
             settings.timeLimit(),
             workloads.leaseDeadline(),
             outlastingMillis());
+    if (schedule instanceof Schedule.Replayed) {
+      budget = budget.forReplayOf(plan);
+    }
     clock.say(budget.notice());
     deadline = new Deadline(budget, clock::nowMillis);
     giveUpAt(deadline);

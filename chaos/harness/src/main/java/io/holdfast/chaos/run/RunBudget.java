@@ -36,10 +36,7 @@ record RunBudget(
   private static final long OVERTIME_MILLIS = 5 * MINUTE_MILLIS;
 
   /** For collecting the peers' files, and checking the history. */
-  private static final long REPORT_MILLIS = 30_000;
-
-  /** The part of that which follows the last search. */
-  private static final long PAGES_MILLIS = 5_000;
+  static final long REPORT_MILLIS = 30_000;
 
   /** For the last recovery and for closing the clients. */
   private static final long ENDING_MILLIS = 90_000;
@@ -94,14 +91,16 @@ record RunBudget(
     return millis == 0 ? 0 : millis + Rejoining.WAIT_MILLIS_MAX;
   }
 
-  /**
-   * The time for the next search of the checker: most of what is left, so that one which cannot end
-   * leaves the others the time to find a violation.
-   *
-   * @param leftMillis until the run gives up
-   */
-  static Duration checkingTime(long leftMillis) {
-    return Duration.ofMillis(Math.max(0, leftMillis + REPORT_MILLIS - PAGES_MILLIS) * 3 / 4);
+  /** A replay leaves out no fault, and its time limit lacks what the faults waited for. */
+  RunBudget forReplayOf(FaultPlan plan) {
+    long waitsMillis = plan.withTraffic().faults().size() * FaultDriver.RECOVERY_MILLIS_MAX;
+    return new RunBudget(
+        beganMillis,
+        locksEndMillis,
+        faultsEndMillis,
+        endMillis,
+        extensionsMillis + waitsMillis,
+        scenesMillis);
   }
 
   /** Until when a fault may begin that the run needs for a verdict. */

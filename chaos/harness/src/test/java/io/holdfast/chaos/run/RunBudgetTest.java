@@ -6,6 +6,7 @@ import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.plan.FaultPlan;
 import io.holdfast.chaos.plan.FaultPlan.Planned;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,20 @@ class RunBudgetTest {
     }
 
     assertThat(now.get()).isLessThan(6 * MINUTE);
+  }
+
+  @Test
+  void runThatIsLateOrNeverGotABudgetStillHasTimeToFindAViolation() {
+    assertThat(new Deadline(of(21), () -> 60 * MINUTE).checkingTime()).hasSeconds(15);
+    assertThat(new Deadline(RunBudget.UNLIMITED, () -> MINUTE).checkingTime())
+        .isGreaterThan(Duration.ofMinutes(4));
+  }
+
+  @Test
+  void replayHasTimeForEachFaultToWait() {
+    FaultPlan plan = new FaultPlan(Collections.nCopies(20, KILL));
+
+    assertThat(of(21, KILL).forReplayOf(plan).notice()).contains("or 28 min if");
   }
 
   @Test

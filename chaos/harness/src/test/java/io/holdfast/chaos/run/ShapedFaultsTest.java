@@ -268,6 +268,15 @@ class ShapedFaultsTest {
   }
 
   @Test
+  void faultStaysOnRecordIfTheRunStopsWhileItIsHealed() throws Exception {
+    cluster.isStoppedInHeal = true;
+
+    assertThat(run(fault("partition", 0, Shape.ALL_PEERS, false)))
+        .map(RunRecord.Fault::error)
+        .containsExactly("the run stopped while it was being healed");
+  }
+
+  @Test
   void cutThatWasHealedExcusesNothing() throws Exception {
     run(fault("partition", 0, Shape.ALL_PEERS, false));
 
@@ -320,6 +329,7 @@ class ShapedFaultsTest {
     private volatile Duration pauseTakes = Duration.ZERO;
     private final AtomicBoolean refusesHeal = new AtomicBoolean();
     private volatile boolean refusesEveryHeal;
+    private volatile boolean isStoppedInHeal;
 
     /** Each kill waits until so many have begun. */
     private volatile Phaser together = new Phaser(1);
@@ -382,7 +392,10 @@ class ShapedFaultsTest {
     }
 
     @Override
-    public void heal() throws IOException {
+    public void heal() throws IOException, InterruptedException {
+      if (isStoppedInHeal) {
+        throw new InterruptedException();
+      }
       if (refusesEveryHeal || refusesHeal.getAndSet(false)) {
         throw new IOException("no shell");
       }
