@@ -113,6 +113,7 @@ class Cluster:
     def start(self, peer: str) -> "subprocess.Popen[str]":
         settings = [
             "cluster.id=period",
+            "cluster.auto-init=true",
             f"cluster.peers={self.members}",
             f"peer.id={peer}",
             f"data.dir={self.processes.directory / peer}",

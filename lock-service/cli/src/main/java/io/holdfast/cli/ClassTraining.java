@@ -56,7 +56,8 @@ final class ClassTraining {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory), "delete"));
     ClusterPlan plan =
         ClusterPlan.onFreePorts("classes", directory, PEERS)
-            .with(List.of("snapshot.log-entries = " + SNAPSHOT_ENTRIES));
+            .with(
+                List.of("cluster.auto-init = true", "snapshot.log-entries = " + SNAPSHOT_ENTRIES));
     for (ClusterPlan.PeerPlan peer : plan.peers()) {
       Path file = peer.configurationFile();
       DurableFile.write(file, plan.configurationOf(peer));

@@ -4,6 +4,7 @@ import io.holdfast.cli.admin.EndSessionsCommand;
 import io.holdfast.cli.admin.ForceReleaseCommand;
 import io.holdfast.cli.admin.ForgetCommand;
 import io.holdfast.cli.admin.HistoryCommand;
+import io.holdfast.cli.admin.InitCommand;
 import io.holdfast.cli.admin.JobsCommand;
 import io.holdfast.cli.admin.ListCommands;
 import io.holdfast.cli.admin.MemberCommand;
@@ -61,6 +62,7 @@ import picocli.CommandLine.ParseResult;
       DemoCommand.class,
       DevCommand.class,
       ServerCommand.class,
+      InitCommand.class,
       PodCommand.class,
       LockCommand.class,
       OnceCommand.class,

@@ -139,6 +139,7 @@ class OperatedPeerTest {
     line.addAll(List.of(Main.class.getName(), "server", "--config=" + file, "--stop-with-parent"));
     ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
     builder.environment().keySet().removeIf(name -> name.startsWith("HOLDFAST_"));
+    builder.environment().put(ClusterPlan.AUTO_INIT, "true");
     return builder;
   }
 

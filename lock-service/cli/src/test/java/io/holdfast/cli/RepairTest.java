@@ -160,6 +160,7 @@ class RepairTest {
             .id(id)
             .peers(peers())
             .directory(folder.resolve("data-" + id))
+            .set("cluster.auto-init", "true")
             .set("cluster.join", Boolean.toString(joins))
             .set("snapshot.log-entries", "100")
             .set("raft.election-timeout-max-millis", "2000")

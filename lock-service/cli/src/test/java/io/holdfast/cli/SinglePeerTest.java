@@ -75,13 +75,6 @@ class SinglePeerTest {
     assertThat(folder.resolve("data")).doesNotExist();
   }
 
-  @Test
-  void aLonePeerWithoutDataCannotJoin() {
-    assertThatThrownBy(() -> config(Map.of(), "data", "cluster.join=true"))
-        .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("data.dir is empty");
-  }
-
   @ParameterizedTest
   @CsvSource({"data, data/peer-1", "data/peer-1, data"})
   void noClusterIsBootstrappedBesideAStore(String store, String empty) throws Exception {
@@ -208,6 +201,7 @@ class SinglePeerTest {
       throws ConfigException {
     List<String> flags = new ArrayList<>(List.of("peer.id=1", "cluster.peers=" + entry(1)));
     flags.add("data.dir=" + folder.resolve(directory));
+    flags.add("cluster.auto-init=true");
     flags.addAll(List.of(settings));
     return Config.load(new ConfigSources(Optional.empty(), environment, flags));
   }

@@ -159,7 +159,8 @@ class EmbeddedJarIT {
       plain.awaitReady();
       plain.lead();
       long session = shaded.openSession();
-      assertThat(shaded.on("a", "acquire", session, "").json().path("token").asLong()).isOne();
+      assertThat(shaded.on("a", "acquire", session, "").json().path("token").asLong())
+          .isGreaterThan(1L << 50);
       shaded.lead();
       assertThat(plain.on("a", "acquire", plain.openSession(), "").status()).isEqualTo(409);
       shaded.await(

@@ -73,7 +73,9 @@ final class Peer extends ChildProcess implements AutoCloseable {
     command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(arguments);
     command.add(plan.configurationFile().toString());
-    return new ProcessBuilder(command);
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put(ClusterPlan.AUTO_INIT, "true");
+    return builder;
   }
 
   /** Writes the configuration files of a cluster on free ports. */

@@ -1,5 +1,6 @@
 package io.holdfast.server;
 
+import io.holdfast.raft.core.BootstrapMode;
 import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigKeys;
@@ -16,46 +17,55 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A peer never bootstraps beside a store or a restored backup, because the new cluster would repeat
- * their tokens. "Beside" means in the parent of an empty {@code data.dir}, or in a directory
- * directly below it. Siblings do not count: several peers or clusters may share a parent. Nor does
- * the store of a running peer, which is either another cluster's or vetoes the bootstrap itself.
+ * How a peer takes part in the bootstrap of a cluster if its data directory is empty.
+ *
+ * <p>A peer never bootstraps by itself beside a store or a restored backup, because {@code
+ * data.dir} is then probably wrong. "Beside" means in the parent of an empty {@code data.dir}, or
+ * in a directory directly below it. Siblings do not count: several peers or clusters may share a
+ * parent. Nor does the store of a running peer, which is either another cluster's or vetoes the
+ * bootstrap itself.
+ *
+ * @param joins whether the peer is not among its own initial members
  */
-final class Bootstrap {
+record Bootstrap(BootstrapMode mode, boolean joins) {
   private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.server");
 
-  private Bootstrap() {}
-
   /**
-   * Whether the peer must leave the bootstrap to others, and can only join them.
-   *
-   * @throws StorageException if it must, but there are no others
+   * @param unset the mode if {@code cluster.auto-init} is not set
+   * @throws StorageException if the only peer would bootstrap beside other data
    */
-  static boolean isLeftToOthers(Config config) {
+  static Bootstrap of(Config config, BootstrapMode unset) {
     boolean alone = config.get(ConfigKeys.CLUSTER_PEERS).byId().size() == 1;
     if (config.get(ConfigKeys.CLUSTER_JOIN)) {
-      return !alone; // The configuration of a lone peer that joins is valid only if it has data.
+      return new Bootstrap(BootstrapMode.ON_REQUEST, !alone);
     }
+    BootstrapMode configured =
+        config.get(ConfigKeys.CLUSTER_AUTO_INIT)
+            ? BootstrapMode.FROM_EMPTY_LOG
+            : BootstrapMode.ON_REQUEST;
+    BootstrapMode mode = config.isSet(ConfigKeys.CLUSTER_AUTO_INIT) ? configured : unset;
     Path directory = config.get(ConfigKeys.DATA_DIR).toAbsolutePath().normalize();
-    List<Path> candidates = neighbours(directory).filter(Stores::hasFiles).toList();
-    if (candidates.isEmpty() || Stores.holdsData(directory)) {
-      return false;
-    }
-    Optional<Path> store =
-        candidates.stream().filter(it -> !Stores.isInUse(it) && Stores.holdsData(it)).findFirst();
+    Optional<Path> store = storeBeside(directory);
     if (store.isEmpty()) {
-      return false;
+      return new Bootstrap(mode, false);
     }
     String reason =
         ("data.dir %s is empty, but %s holds a store or a restored backup. This peer does not"
-                + " bootstrap a cluster, whose tokens would start at 1. Next step: set data.dir to"
+                + " bootstrap a cluster by itself. Next step: set data.dir to"
                 + " that directory, restore a backup into data.dir, or move that data elsewhere")
             .formatted(directory, store.get());
-    if (alone) {
+    if (alone && mode != BootstrapMode.ON_REQUEST) {
       throw new StorageException(reason);
     }
     LOG.warn("{}. If another peer has the data, this one joins it and needs no change", reason);
-    return true;
+    return new Bootstrap(BootstrapMode.ON_REQUEST, !alone);
+  }
+
+  private static Optional<Path> storeBeside(Path directory) {
+    List<Path> candidates = neighbours(directory).filter(Stores::hasFiles).toList();
+    return candidates.isEmpty() || Stores.holdsData(directory)
+        ? Optional.empty()
+        : candidates.stream().filter(it -> !Stores.isInUse(it) && Stores.holdsData(it)).findFirst();
   }
 
   private static Stream<Path> neighbours(Path directory) {

@@ -1,6 +1,7 @@
 package io.holdfast.server;
 
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.core.BootstrapMode;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.gateway.Gateway;
@@ -62,7 +63,8 @@ public final class HoldfastServer implements AutoCloseable {
 
   /**
    * Recovers the stored state, joins the other peers and opens the client port. Blocks until it is
-   * open. There may be no leader yet.
+   * open. There may be no leader yet: an empty peer waits for {@code holdfast init}, unless {@code
+   * cluster.auto-init} is set.
    *
    * @throws io.holdfast.raft.spi.StorageException if the data directory is damaged, foreign or in
    *     use; nothing in it was changed
@@ -80,19 +82,29 @@ public final class HoldfastServer implements AutoCloseable {
    */
   public static HoldfastServer start(Config config, LinkFilter filter)
       throws GatewayException, PrincipalsException {
-    return start(config, filter, true);
+    return start(config, filter, true, BootstrapMode.ON_REQUEST);
   }
 
   /**
-   * As {@link #start(Config)}, in a JVM that belongs to an application: the peer leaves its heap
-   * and its logging alone.
+   * As {@link #start(Config)}, for a caller that knows whether the cluster is new: without {@code
+   * cluster.join}, empty peers bootstrap it by themselves, with tokens from the clock.
+   */
+  public static HoldfastServer startBootstrapping(Config config)
+      throws GatewayException, PrincipalsException {
+    return start(config, LinkFilter.NONE, true, BootstrapMode.FROM_SNAPSHOT);
+  }
+
+  /**
+   * As {@link #startBootstrapping}, in a JVM that belongs to an application: the peer leaves its
+   * heap and its logging alone.
    */
   public static HoldfastServer startEmbedded(Config config)
       throws GatewayException, PrincipalsException {
-    return start(config, LinkFilter.NONE, false);
+    return start(config, LinkFilter.NONE, false, BootstrapMode.FROM_SNAPSHOT);
   }
 
-  private static HoldfastServer start(Config config, LinkFilter filter, boolean ownsProcess)
+  private static HoldfastServer start(
+      Config config, LinkFilter filter, boolean ownsProcess, BootstrapMode bootstrap)
       throws GatewayException, PrincipalsException {
     LOG.info("holdfast {} on Java {}, {}", Version.current(), Runtime.version(), Version.details());
     LOG.info("time zone rules: version {}", ZoneRulesProvider.getVersions("UTC").lastKey());
@@ -122,7 +134,8 @@ public final class HoldfastServer implements AutoCloseable {
                       new SecureRandom().nextLong(),
                       filter,
                       gatekeeper,
-                      spans.<Traces>map(Function.identity()).orElse(Traces.NONE)),
+                      spans.<Traces>map(Function.identity()).orElse(Traces.NONE),
+                      bootstrap),
               Gateway::visit,
               broken -> failure.complete("the event loop failed: " + broken));
     } catch (RuntimeException e) {

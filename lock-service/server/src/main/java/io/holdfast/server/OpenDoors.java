@@ -18,11 +18,6 @@ final class OpenDoors {
     String clientHost = config.find(ConfigKeys.CLIENT_BIND_HOST).orElse(self.host());
     boolean clientsFromOutside = !Config.isLoopback(clientHost);
     boolean authenticated = config.get(ConfigKeys.AUTH_ENABLED);
-    if (clientsFromOutside && !authenticated) {
-      warnings.add(
-          "anyone who can reach the client port may use or force-release any lock;"
-              + " see auth.enabled");
-    }
     if (clientsFromOutside && authenticated && !config.get(ConfigKeys.TLS_ENABLED)) {
       warnings.add("bearer tokens are sent unencrypted to the client port; see tls.enabled");
     }

@@ -5,10 +5,13 @@ import io.holdfast.locks.command.Limit;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.core.BootstrapMode;
 import io.holdfast.raft.core.ListedAddresses;
 import io.holdfast.raft.core.Timing;
+import io.holdfast.raft.driver.BootstrapPolicy;
 import io.holdfast.raft.driver.RaftNodeSettings;
 import io.holdfast.raft.driver.SnapshotPolicy;
+import io.holdfast.server.backup.BackupRestore;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.config.PeerList;
@@ -21,6 +24,7 @@ import io.holdfast.service.settings.Authority;
 import io.holdfast.service.settings.PeerServiceSettings;
 import io.holdfast.service.settings.PeriodSettings;
 import io.holdfast.service.settings.Traces;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -43,10 +47,12 @@ final class PeerConfiguration {
    * @param filter which links are cut
    * @param authority says who may do what
    * @param traces learns how traced requests were served
+   * @param unset what an empty peer does if {@code cluster.auto-init} is not set
    */
-  PeerSettings settings(long epoch, LinkFilter filter, Authority authority, Traces traces) {
+  PeerSettings settings(
+      long epoch, LinkFilter filter, Authority authority, Traces traces, BootstrapMode unset) {
     return new PeerSettings(
-        node(),
+        node(Bootstrap.of(config, unset)),
         service()
             .withAuthority(authority, config.get(ConfigKeys.LIMIT_SHARE_PERCENT))
             .withTraces(traces),
@@ -82,9 +88,9 @@ final class PeerConfiguration {
     return members;
   }
 
-  private RaftNodeSettings node() {
+  private RaftNodeSettings node(Bootstrap bootstrap) {
     List<Member> members = listedPeers();
-    if (Bootstrap.isLeftToOthers(config)) {
+    if (bootstrap.joins()) {
       // If this peer believed that it may vote, it could elect itself with a minority of the
       // others.
       members.removeIf(member -> member.id().equals(self));
@@ -94,6 +100,9 @@ final class PeerConfiguration {
     return (config.get(ConfigKeys.CLUSTER_FOUND) ? settings.foundingWithoutSilentOnes() : settings)
         .withListed(
             new ListedAddresses(listedPeers(), config.get(ConfigKeys.CLUSTER_OVERRIDE_ADDRESSES)))
+        .withBootstrap(
+            new BootstrapPolicy(
+                bootstrap.mode(), () -> BackupRestore.initialSnapshot(members(), Instant.now())))
         .withTiming(timing())
         .withSnapshots(
             new SnapshotPolicy(

@@ -219,6 +219,7 @@ class CopiedMemberIT {
             .toList();
     List<String> keys = new ArrayList<>(settings);
     keys.add("cluster.peers=" + String.join(",", members));
+    keys.add("cluster.auto-init=true");
     keys.add("peer.id=" + machine.peer);
     keys.add("peer.bind-host=" + machine.host);
     keys.add("client.bind-host=" + machine.host);

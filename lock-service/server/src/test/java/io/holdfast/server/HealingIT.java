@@ -188,6 +188,7 @@ class HealingIT {
   private void start(int id, String... settings) throws Exception {
     List<String> keys = new ArrayList<>(List.of(settings));
     keys.add("cluster.peers=" + String.join(",", members));
+    keys.add("cluster.auto-init=true");
     keys.add("peer.id=" + id);
     keys.add("data.dir=" + folder.resolve("peer-" + id));
     Config config = Config.load(new ConfigSources(Optional.empty(), Map.of(), keys));

@@ -24,10 +24,8 @@ class OpenDoorsTest {
 
   @Test
   void eachCombinationThatLeavesADoorOpenIsNamed() throws Exception {
-    assertThat(warnings("10.0.0.1", "peer.trust-network=true"))
-        .satisfiesExactly(
-            client -> assertThat(client).contains("client port", "auth.enabled"),
-            peer -> assertThat(peer).contains("peer port", "peer-tls.enabled"));
+    assertThat(warnings("10.0.0.1", "peer.trust-network=true", "auth.enabled=false"))
+        .satisfiesExactly(peer -> assertThat(peer).contains("peer port", "peer-tls.enabled"));
     String principals = Files.writeString(directory.resolve("p.json"), "{}").toString();
     assertThat(
             warnings(

@@ -97,6 +97,7 @@ class PeerSpansTest {
     collector.start();
     List<String> flags =
         List.of(
+            "cluster.auto-init=true",
             "cluster.peers=1=127.0.0.1:" + Ports.reserve() + ":" + Ports.reserve(),
             "peer.id=1",
             "data.dir=" + folder,

@@ -47,6 +47,7 @@ class ShellExampleTest {
   private void startServer(Path folder, int clientPort) throws Exception {
     List<String> flags =
         List.of(
+            "cluster.auto-init=true",
             "cluster.peers=1=127.0.0.1:" + Ports.reserve() + ":" + clientPort,
             "peer.id=1",
             "data.dir=" + folder);

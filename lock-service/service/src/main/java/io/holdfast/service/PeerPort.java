@@ -2,6 +2,7 @@ package io.holdfast.service;
 
 import io.holdfast.api.RequestMessage;
 import io.holdfast.locks.command.LimitsInForce;
+import io.holdfast.raft.driver.InitOutcome;
 import io.holdfast.service.admission.PeerState;
 import io.holdfast.service.backup.BackupSink;
 import io.holdfast.service.call.ClientChannel;
@@ -45,6 +46,17 @@ public interface PeerPort {
    * @return false if the peer has too much to do; then nothing is given to the sink
    */
   boolean backup(BackupSink sink);
+
+  /**
+   * Bootstraps the cluster if all configured peers are empty. Its tokens start above the index of
+   * the outcome.
+   *
+   * @param taker is given the outcome, on the peer's loop; it must return at once
+   * @return false if the peer has too much to do; then the taker is not called
+   */
+  default boolean initialize(Consumer<InitOutcome> taker) {
+    return false;
+  }
 
   /** A sink of a backup that was not ready is ready again, or wants no more. */
   void backupResumed();

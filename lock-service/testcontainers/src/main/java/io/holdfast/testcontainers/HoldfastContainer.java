@@ -38,9 +38,11 @@ public class HoldfastContainer extends GenericContainer<HoldfastContainer> {
       withImagePullPolicy(substituted -> false);
     }
     addExposedPort(CLIENT_PORT);
-    // The image would start a node without these two, but not once a test adds a setting.
     addEnv("HOLDFAST_PEER_ID", "1");
     addEnv("HOLDFAST_CLUSTER_PEERS", "1=localhost:7800:" + CLIENT_PORT);
+    // As defaults, which a test can override and an older image ignores.
+    addEnv("DEFAULT_HOLDFAST_CLUSTER_AUTO_INIT", "true");
+    addEnv("DEFAULT_HOLDFAST_AUTH_ENABLED", "false");
     setWaitStrategy(new UntilReady());
   }
 

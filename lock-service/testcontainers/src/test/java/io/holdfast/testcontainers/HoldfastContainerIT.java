@@ -98,8 +98,8 @@ class HoldfastContainerIT {
   }
 
   @Test
-  void theImageWithoutSettingsIsADevelopmentNodeBehindAMappedPort() throws Exception {
-    try (GenericContainer<?> container = plainImage()) {
+  void onRequestTheImageIsADevelopmentNodeBehindAMappedPort() throws Exception {
+    try (GenericContainer<?> container = plainImage().withCommand("server", "--development")) {
       container.start();
       assertThat(container.getLogs()).containsPattern("WARN .*FOR DEVELOPMENT ONLY");
       try (HoldfastClient client =
@@ -110,9 +110,9 @@ class HoldfastContainerIT {
   }
 
   @Test
-  void theImageRefusesPartialSettings() {
-    try (GenericContainer<?> container = plainImage().withEnv("HOLDFAST_PEER_ID", "1")) {
-      assertThatThrownBy(container::start).hasStackTraceContaining("cluster.peers is not set");
+  void theImageWithoutSettingsStartsNoNode() {
+    try (GenericContainer<?> container = plainImage()) {
+      assertThatThrownBy(container::start).hasStackTraceContaining("server --development");
     }
   }
 }

@@ -194,6 +194,7 @@ class ExistingMachinesIT {
         "java -Xmx192m -XX:TieredStopAtLevel=1 -cp '/opt/holdfast/classes:/opt/holdfast/lib/*' "
             + "io.holdfast.cli.Main server"
             + " --set cluster.id=hosts --set peer.id={{peer}} --set data.dir=/data/peer"
+            + " --set cluster.auto-init=true --set auth.enabled=false"
             + " --set peer.trust-network=true --set client.bind-host={{host}} --set cluster.peers="
             + "1={{host1}}:7800:7070,2={{host2}}:7800:7070,3={{host3}}:7800:7070 >>/tmp/log 2>&1");
 

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.processes;
 
+import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.raft.PeerId;
 import io.holdfast.server.HoldfastServer;
 import io.holdfast.server.config.Config;
@@ -40,7 +41,9 @@ public final class PeerMain {
   public static void main(String[] args) throws Exception {
     PrintStream answers = System.out;
     Config config =
-        Config.load(new ConfigSources(Optional.of(Path.of(args[0])), Map.of(), List.of()));
+        Config.load(
+            new ConfigSources(
+                Optional.of(Path.of(args[0])), Map.of(ClusterPlan.AUTO_INIT, "true"), List.of()));
     Logging.configure(
         config.get(ConfigKeys.LOG_FORMAT),
         config.get(ConfigKeys.LOG_LEVEL),

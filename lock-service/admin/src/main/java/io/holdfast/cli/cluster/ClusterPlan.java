@@ -27,6 +27,12 @@ public record ClusterPlan(
   static final String HOST = "127.0.0.1";
 
   /**
+   * With this environment variable set to {@code true}, a throwaway peer bootstraps by itself. A
+   * build without {@code cluster.auto-init} ignores the variable, whereas it would refuse the key.
+   */
+  public static final String AUTO_INIT = "DEFAULT_HOLDFAST_CLUSTER_AUTO_INIT";
+
+  /**
    * One peer's place.
    *
    * @param id 1 or more

@@ -55,6 +55,7 @@ public final class PeerProcess extends ChildProcess {
       // Only the file configures a local peer; the shell's variables may be meant for another
       // cluster.
       builder.environment().keySet().removeIf(name -> name.startsWith("HOLDFAST_"));
+      builder.environment().put(ClusterPlan.AUTO_INIT, "true");
       builder.environment().putAll(environment);
       return new PeerProcess(plan, builder);
     } catch (IOException e) {

@@ -92,6 +92,9 @@ public final class AdminClient {
     }
   }
 
+  /** A new cluster, whose tokens are all above the floor. */
+  public record Initialized(long tokenFloor) {}
+
   /**
    * An acquire. Sending it again resumes the same wait.
    *
@@ -145,6 +148,11 @@ public final class AdminClient {
   /** The cluster as the responding peer sees it. */
   public Response<Reply.ClusterState> cluster() throws InterruptedException {
     return get("/v1/cluster", Reply.ClusterState.class);
+  }
+
+  /** Bootstraps a cluster whose peers are all empty. */
+  public Response<Initialized> initialize(@Nullable String reason) throws InterruptedException {
+    return post(withReason("/v1/cluster/init", reason), HttpApi.object(), Initialized.class);
   }
 
   /** The levels of the first endpoint, whichever release it runs, given its view of the cluster. */

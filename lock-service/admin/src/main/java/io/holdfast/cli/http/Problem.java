@@ -49,6 +49,10 @@ public final class Problem extends RuntimeException {
           case 504 -> Kind.OUTCOME_UNKNOWN;
           default -> Kind.REFUSED;
         };
+    if (status == 401 && code.isEmpty()) { // The JDK drops this response's body after an upload.
+      code = "unauthorized";
+      detail = "credentials are missing or invalid; pass a token with --auth-token-file FILE";
+    }
     if (code.equals("unknown-field") && JOB_FILTER.contains(body.path("field").asText())) {
       detail = "a peer runs an older version without the states of jobs; upgrade all peers";
     }

@@ -1,5 +1,6 @@
 package io.holdfast.bench.links;
 
+import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.ClusterSecrets;
 import io.holdfast.cli.http.ClientAccess;
 import java.io.IOException;
@@ -44,7 +45,7 @@ final class LinkedHoldfast extends LinkedCluster {
         new ArrayList<>(
             secrets.isPresent()
                 ? secrets.get().lines(member)
-                : List.of("peer.trust-network = true"));
+                : List.of("peer.trust-network = true", "auth.enabled = false"));
     settings.addAll(
         List.of(
             "cluster.id = links",
@@ -58,7 +59,13 @@ final class LinkedHoldfast extends LinkedCluster {
             "snapshot.log-entries = " + snapshotEntries,
             "snapshot.entries-kept = 0"));
     Path file = Files.write(directory.resolve(member + ".properties"), settings);
-    return List.of(launcher.toString(), "server", "--config", file.toString());
+    return List.of(
+        "env",
+        ClusterPlan.AUTO_INIT + "=true",
+        launcher.toString(),
+        "server",
+        "--config",
+        file.toString());
   }
 
   @Override

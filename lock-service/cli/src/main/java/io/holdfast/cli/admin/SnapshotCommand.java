@@ -238,7 +238,7 @@ public final class SnapshotCommand {
         throw new ParameterException(spec.commandLine(), "give either FILE or --no-backup");
       }
       List<String> settings = new ArrayList<>();
-      add(settings, "cluster.join", false); // A lone peer may join only once it has data.
+      add(settings, "client.bind-host", "localhost"); // No port is opened, so none needs a guard.
       add(settings, "data.dir", dataDirectory);
       add(settings, "cluster.id", clusterId);
       add(settings, "peer.id", peerId);

@@ -151,7 +151,7 @@ public final class PodCommand implements Callable<Integer> {
 
   private static HoldfastServer start(Config config) throws Exception {
     ServerCommand.log(config, "peer-" + config.get(ConfigKeys.PEER_ID));
-    return ServerCommand.start(config);
+    return ServerCommand.start(() -> HoldfastServer.startBootstrapping(config));
   }
 
   private static Optional<Supplier<SSLContext>> trusting(@Nullable Path authority)

@@ -4,6 +4,7 @@ import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.common.Signals;
 import io.holdfast.server.HoldfastServer;
 import io.holdfast.server.config.Config;
+import io.holdfast.server.config.ConfigException;
 import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.config.ConfigSources;
 import io.holdfast.server.config.DevelopmentNode;
@@ -14,6 +15,7 @@ import io.holdfast.server.gateway.access.AuditLog;
 import io.holdfast.server.log.Logging;
 import io.holdfast.server.warmup.WarmUp;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,14 +24,16 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code holdfast server}: one peer, in the foreground, until it is told to stop. */
 @Command(
     name = "server",
     description = {
       "Run one peer in the foreground until SIGTERM or Ctrl-C. SIGHUP reloads"
-          + " principals and certificates."
+          + " principals and certificates. The peers of a new cluster wait for 'holdfast init'."
     },
     footer = {
       "",
@@ -43,6 +47,8 @@ import picocli.CommandLine.Option;
     })
 public final class ServerCommand implements Callable<Integer> {
   private static final long READY_POLL_MILLIS = 50;
+
+  @Spec private CommandSpec spec;
 
   @Option(
       names = "--config",
@@ -69,9 +75,8 @@ public final class ServerCommand implements Callable<Integer> {
   @Option(
       names = "--found",
       description = {
-        "Bootstrap a new cluster even if a minority of its peers is unreachable"
-            + " (cluster.found=true). By default, bootstrap waits for all of"
-            + " cluster.peers."
+        "With cluster.auto-init: bootstrap even if a minority of the peers is unreachable"
+            + " (cluster.found=true)."
       })
   private boolean found;
 
@@ -82,11 +87,11 @@ public final class ServerCommand implements Callable<Integer> {
   private boolean stopWithParent;
 
   @Option(
-      names = "--development-in",
-      paramLabel = "DIR",
-      hidden = true,
-      description = "For the image: without any setting or other data in DIR, run a single node.")
-  private @Nullable Path developmentIn;
+      names = "--development",
+      description =
+          "Run a single throwaway node on port 7070, without authentication, with its data in"
+              + " 'development' below data.dir. Meant for the container image.")
+  private boolean development;
 
   @Override
   public Integer call() throws Exception {
@@ -99,24 +104,39 @@ public final class ServerCommand implements Callable<Integer> {
     }
     Path chosen = file != null ? file : environmentFile();
     ConfigSources sources = new ConfigSources(Optional.ofNullable(chosen), System.getenv(), flags);
-    List<String> development =
-        developmentIn == null ? List.of() : DevelopmentNode.flags(sources, developmentIn);
-    if (!development.isEmpty()) {
+    Config config;
+    try {
+      config = Config.load(development ? DevelopmentNode.of(sources) : sources);
+    } catch (ConfigException wrong) {
+      PrintWriter err = spec.commandLine().getErr();
+      err.println(wrong.getMessage());
+      if (!development
+          && chosen == null
+          && wrong.problems().stream()
+              .anyMatch(it -> it.key().equals(ConfigKeys.CLUSTER_PEERS.name()))) {
+        err.println("For a single throwaway node, run 'server --development'.");
+      }
+      return ExitCodes.USAGE;
+    }
+    if (development) {
       Logging.configure(LogFormat.TEXT, LogLevel.INFO, "peer-1");
       LoggerFactory.getLogger("io.holdfast.server").warn(DevelopmentNode.WARNING);
-      flags.addAll(development);
     }
-    return run(chosen, flags, stopWithParent);
+    return run(config, stopWithParent);
   }
 
   /** Runs a peer until it is told to stop; returns the exit code. */
   public static int run(@Nullable Path file, List<String> flags, boolean stopWithParent)
       throws Exception {
-    Config config =
-        Config.load(new ConfigSources(Optional.ofNullable(file), System.getenv(), flags));
+    return run(
+        Config.load(new ConfigSources(Optional.ofNullable(file), System.getenv(), flags)),
+        stopWithParent);
+  }
+
+  private static int run(Config config, boolean stopWithParent) throws Exception {
     log(config, "peer-" + config.get(ConfigKeys.PEER_ID));
     OwnAddress.check(config).ifPresent(LoggerFactory.getLogger("io.holdfast.server")::warn);
-    HoldfastServer server = start(config);
+    HoldfastServer server = start(() -> HoldfastServer.start(config));
     atExit(server::close);
     Signals.on("HUP", server::reload);
     // Without this the exit code would be 143, which service managers take for a failure.
@@ -134,9 +154,9 @@ public final class ServerCommand implements Callable<Integer> {
   }
 
   /** The log of a start that crashes comes before its stack trace. */
-  static HoldfastServer start(Config config) throws Exception {
+  static HoldfastServer start(Callable<HoldfastServer> start) throws Exception {
     try {
-      return HoldfastServer.start(config);
+      return start.call();
     } catch (Error e) {
       Logging.flush();
       throw e;

@@ -8,6 +8,7 @@ import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigException;
 import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.storage.DurableFile;
+import io.holdfast.server.storage.Stores;
 import io.holdfast.service.backup.BackupException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,26 +104,27 @@ final class Startup {
         .filter(this::isValid);
   }
 
+  /** A lone peer has nobody to get a lost store from. */
   private boolean isValid(Identity identity) {
     try {
-      configOf(identity);
-      return true;
-    } catch (ConfigException garbledOrWithoutStore) {
+      Config config = configOf(identity);
+      return config.get(ConfigKeys.CLUSTER_PEERS).byId().size() > 1
+          || Stores.canResume(config.get(ConfigKeys.DATA_DIR));
+    } catch (ConfigException garbled) {
       return false;
     }
   }
 
   /** The configuration of the peer. */
   Config configOf(Identity identity) throws ConfigException {
-    return configOf(identity, identity.joins(), volume.data(identity.restore(), identity.peer()));
+    return configOf(identity, volume.data(identity.restore(), identity.peer()));
   }
 
-  private Config configOf(Identity identity, boolean joins, Path data) throws ConfigException {
+  private Config configOf(Identity identity, Path data) throws ConfigException {
     List<String> settings = new ArrayList<>();
     settings.add("peer.id=" + identity.peer());
     settings.add("cluster.peers=" + identity.peers());
     settings.add("data.dir=" + data);
-    settings.add("cluster.join=false");
     if (identity.restore() > 0) {
       // Another ID keeps the peers of earlier clusters out.
       String suffix = ".restore-" + identity.restore();
@@ -130,7 +132,7 @@ final class Startup {
       int kept = Math.min(id.length(), CLUSTER_ID_CHARS_MAX - suffix.length());
       settings.add("cluster.id=" + id.substring(0, kept) + suffix);
     }
-    settings.add("cluster.join=" + joins);
+    settings.add("cluster.join=" + identity.joins());
     return configurer.with(settings);
   }
 
@@ -141,7 +143,7 @@ final class Startup {
     Path store = work.resolve("store");
     Folders.delete(work);
     try {
-      Config config = configOf(as, false, store);
+      Config config = configOf(as, store);
       BackupRestore.Outcome outcome =
           switch (from) {
             case BACKUP -> OfflineRestore.restore(uploaded(number), config);

@@ -268,7 +268,9 @@ class StartupTest {
   }
 
   private static Config config(List<String> settings) throws ConfigException {
-    List<String> flags = new ArrayList<>(List.of("cluster.id=locks", "peer.trust-network=true"));
+    List<String> flags =
+        new ArrayList<>(
+            List.of("cluster.id=locks", "peer.trust-network=true", "auth.enabled=false"));
     flags.addAll(settings);
     return Config.load(new ConfigSources(Optional.empty(), Map.of(), flags));
   }

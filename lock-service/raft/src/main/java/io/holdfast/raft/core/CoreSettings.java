@@ -21,7 +21,30 @@ public record CoreSettings(
     long retainedEntries,
     int featureLevel,
     boolean foundsWithoutSilentOnes,
-    ListedAddresses listed) {
+    ListedAddresses listed,
+    BootstrapMode bootstrap) {
+  /** A peer that bootstraps with an empty log. */
+  public CoreSettings(
+      PeerId self,
+      Configuration initialConfiguration,
+      Timing timing,
+      ReplicationLimits limits,
+      long retainedEntries,
+      int featureLevel,
+      boolean foundsWithoutSilentOnes,
+      ListedAddresses listed) {
+    this(
+        self,
+        initialConfiguration,
+        timing,
+        limits,
+        retainedEntries,
+        featureLevel,
+        foundsWithoutSilentOnes,
+        listed,
+        BootstrapMode.FROM_EMPTY_LOG);
+  }
+
   /** A peer that takes all addresses from its log. */
   public CoreSettings(
       PeerId self,

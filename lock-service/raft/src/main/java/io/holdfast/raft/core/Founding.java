@@ -9,6 +9,7 @@ import io.holdfast.raft.message.Message.Holding;
 import io.holdfast.raft.message.Sender;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -26,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * empty.)
  *
  * <p>A peer with a restored backup founds in the same way, on top of what it holds; the others must
- * be empty. Peers that are configured to join take part in that, and in no other founding.
+ * be empty. So does a peer on an operator's request. Both mark their questions with {@link
+ * Configuration#RESTORED}, because their tokens continue above any earlier cluster's. Peers that
+ * are configured to join, or wait for a request, take part in no other founding.
  *
  * <p>An operator may give up founders that do not answer, never one that holds something.
  */
@@ -43,8 +46,21 @@ final class Founding {
   /** Each voter that misses a peer sends it an introduction or a heartbeat within this time. */
   private static final int HEARTBEATS_UNTIL_HEARD = 6;
 
+  private static final String EMPTY =
+      "its data directory is empty. For a new cluster, run 'holdfast init' once. If the cluster has"
+          + " had data, check data.dir, or restore a backup. Before you replace a lost cluster,"
+          + " wait until its leases have expired";
+
   private final RaftState state;
-  private final Configuration founders;
+  private final BootstrapMode mode;
+  private final Configuration configured;
+
+  /** The configured ones, except during a request: a peer that joins is not among those. */
+  private Configuration founders;
+
+  /** An operator waits for this peer to found the cluster. */
+  private boolean requested;
+
   private final boolean withoutSilentOnes;
   private long question;
   private long askedSinceNanos;
@@ -76,8 +92,10 @@ final class Founding {
 
   private long founderAwaitedNanos;
 
-  Founding(RaftState state, Configuration founders, boolean withoutSilentOnes) {
+  Founding(RaftState state, Configuration founders, boolean withoutSilentOnes, BootstrapMode mode) {
     this.state = state;
+    this.mode = mode;
+    this.configured = founders;
     this.founders = founders;
     this.withoutSilentOnes = withoutSilentOnes;
     this.leaderHeard = state.replacesDamagedStore;
@@ -110,6 +128,66 @@ final class Founding {
     nextRequestNanos = state.now();
   }
 
+  /** No answer that was given so far counts. */
+  private void askAfresh() {
+    emptyBefore = null;
+    others.clear();
+    ask();
+  }
+
+  void request(Configuration members) {
+    requested = true;
+    founders = members;
+    askAfresh();
+  }
+
+  /** Ends a request, and returns what it was waiting for. */
+  String cancel() {
+    List<PeerId> differing = answering(Holding.OTHER_FOUNDERS);
+    String missing = "this peer is still starting";
+    if (!differing.isEmpty()) {
+      missing = differing + " have a different cluster.peers; it must be the same on every peer";
+    } else if (!silent().isEmpty()) {
+      missing =
+          silent()
+              + " did not report an empty data directory; every peer of cluster.peers must be"
+              + " running, with the same cluster.id";
+    }
+    requested = false;
+    founders = configured;
+    askAfresh();
+    return missing;
+  }
+
+  /** Why a request must be refused. */
+  Optional<String> veto() {
+    List<PeerId> restored = state.isRestored() ? List.of(state.self) : answering(Holding.BACKUP);
+    if (!restored.isEmpty()) {
+      return Optional.of(
+          restored + " holds a restored backup, and bootstraps the cluster once all peers run");
+    }
+    boolean exists =
+        leaderHeard
+            || hearsCluster()
+            || others.containsValue(Holding.CLUSTER_WITH_ASKER)
+            || others.containsValue(Holding.CLUSTER_WITHOUT_ASKER);
+    return exists
+        ? Optional.of(
+            "the cluster is already initialized, although "
+                + state.self
+                + " is empty. If a majority of the stores is lost, restore a backup")
+        : Optional.empty();
+  }
+
+  /** Whether the first configuration belongs into an initial snapshot, and not into the log. */
+  boolean beginsWithSnapshot() {
+    return requested || (mode == BootstrapMode.FROM_SNAPSHOT && !state.isRestored());
+  }
+
+  private boolean awaitsRequest() {
+    return mode == BootstrapMode.ON_REQUEST && !state.isRestored();
+  }
+
   /** A member of a cluster sends to this peer, so this peer is or was a member too. */
   void clusterHeard(PeerId member) {
     heardMember = member;
@@ -119,6 +197,9 @@ final class Founding {
 
   /** Whether this peer writes the first entry, if nothing speaks against it. */
   private boolean founds() {
+    if (requested || awaitsRequest()) {
+      return requested;
+    }
     boolean first = founders.voters().first().equals(state.self);
     boolean waits = founder != null && state.now() - founderAwaitedNanos < 0;
     return founders.isVoter(state.self)
@@ -159,7 +240,7 @@ final class Founding {
       for (PeerId peer : founders.voters()) {
         if (!peer.equals(state.self)) {
           Configuration told =
-              state.isRestored() && mayJoin.contains(peer)
+              requested || (state.isRestored() && mayJoin.contains(peer))
                   ? founders.withFounding(Configuration.RESTORED)
                   : founders;
           state.outbox.send(peer, new FoundingRequest(question, told, founds));
@@ -173,10 +254,14 @@ final class Founding {
     if (!others.isEmpty() || leaderHeard || listens()) {
       return false;
     }
+    if (beginsWithSnapshot() && !state.persist().isSettled()) {
+      return false; // The snapshot names this store, so its identity must be durable first.
+    }
     int answered = emptyStores.size() + 1;
     return answered == founders.voters().size()
         || (withoutSilentOnes
             && answered > founders.voters().size() / 2
+            && !requested
             && state.now() - askedSinceNanos >= state.timing.electionTimeoutMinNanos());
   }
 
@@ -192,17 +277,26 @@ final class Founding {
    * Another founder asks what this peer holds; it holds nothing, or a backup. The asker may have
    * been removed from a cluster that only this peer still hears.
    *
-   * @return null while this peer has not listened long enough to tell
+   * @return null while this peer has not listened long enough to tell, or goes first itself
    */
   @Nullable Holding answer(PeerId from, FoundingRequest request) {
     if (state.isRestored()) {
       return Holding.BACKUP;
     }
-    if (!agreesWith(request.founders())) {
+    boolean continuesTokens = request.founders().founding() == Configuration.RESTORED;
+    boolean vetoed = request.founds() && !continuesTokens && (requested || awaitsRequest());
+    if (vetoed || !agreesWith(request.founders())) {
       return Holding.OTHER_FOUNDERS;
     }
     if (hearsCluster() || state.replacesDamagedStore) {
       return Holding.CLUSTER_WITH_ASKER;
+    }
+    if (request.founds() && continuesTokens && founders.isVoter(state.self)) {
+      // Two founders must not both succeed: the lower id goes on, and the other starts again.
+      if (requested && state.self.compareTo(from) < 0) {
+        return null;
+      }
+      askAfresh();
     }
     if (request.founds()) {
       founder = from;
@@ -257,8 +351,8 @@ final class Founding {
     }
     if (!founders.isVoter(state.self)) {
       return "it is waiting to be added to an existing cluster with 'holdfast member"
-          + " add'. To bootstrap a new, empty cluster instead, remove 'cluster.join ="
-          + " true' from its configuration and --join from its command line";
+          + " add' (cluster.join = true), and "
+          + EMPTY;
     }
     if (found.contains(Holding.CLUSTER_WITHOUT_ASKER)) {
       return "it is waiting to be added to an existing cluster with 'holdfast member add'";
@@ -278,19 +372,19 @@ final class Founding {
               + answering(Holding.BACKUP)
               + " to bootstrap the cluster from a backup";
     }
+    if (awaitsRequest()) {
+      return EMPTY;
+    }
     if (found.contains(Holding.OTHER_FOUNDERS)) {
       // A peer that is configured to join gives the same answer, until it accepts a backup.
       return answering(Holding.OTHER_FOUNDERS)
-          + " have either 'cluster.join = true' (or --join) or a different list of initial peers;"
+          + " have either 'cluster.join = true', no 'cluster.auto-init = true', or a different list of initial peers;"
           + " check that cluster.peers is the same everywhere. "
           + (state.isRestored()
-              ? "Peers that join need no change: they accept the backup shortly"
-              : "If it is, start the peer with the restored backup, or remove that setting to"
-                  + " bootstrap an empty cluster");
+              ? "If it is, they need no change: they accept the backup shortly"
+              : "If it is, start the peer with the restored backup, or run 'holdfast init'");
     }
-    SortedSet<PeerId> silent = new TreeSet<>(founders.voters());
-    silent.removeAll(emptyStores.keySet());
-    silent.remove(state.self);
+    SortedSet<PeerId> silent = silent();
     if (silent.isEmpty()) {
       return "the cluster is bootstrapping";
     }
@@ -299,6 +393,13 @@ final class Founding {
         + silent
         + ". If they are also new and cannot be started, 'holdfast server --found'"
         + " (cluster.found = true) bootstraps without them; never do so if one of them may hold data";
+  }
+
+  private SortedSet<PeerId> silent() {
+    SortedSet<PeerId> silent = new TreeSet<>(founders.voters());
+    silent.removeAll(emptyStores.keySet());
+    silent.remove(state.self);
+    return silent;
   }
 
   private List<PeerId> answering(Holding answer) {

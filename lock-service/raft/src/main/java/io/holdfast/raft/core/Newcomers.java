@@ -5,6 +5,7 @@ import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.message.Message.FoundingReply;
 import io.holdfast.raft.message.Message.FoundingRequest;
 import io.holdfast.raft.message.Message.Holding;
@@ -34,6 +35,9 @@ final class Newcomers {
   /** Set while this peer belongs to no cluster. */
   private @Nullable Founding founding;
 
+  /** The first configuration, while the snapshot that holds it is being written. */
+  private @Nullable Configuration pending;
+
   /** Only people act on it: the log alone decides what this peer may do. */
   private boolean toldOfRemoval;
 
@@ -49,7 +53,8 @@ final class Newcomers {
               state.isRestored()
                   ? state.configuration().withFounding(0)
                   : settings.initialConfiguration(),
-              settings.foundsWithoutSilentOnes());
+              settings.foundsWithoutSilentOnes(),
+              settings.bootstrap());
     }
   }
 
@@ -63,6 +68,9 @@ final class Newcomers {
 
   /** When {@link #found} must be called at the latest. */
   long deadlineNanos() {
+    if (pending != null) {
+      return state.now() + state.timing.heartbeatNanos();
+    }
     return founding == null ? Long.MAX_VALUE : founding.deadlineNanos();
   }
 
@@ -77,16 +85,66 @@ final class Newcomers {
       founding = null;
       return false;
     }
-    Configuration first = attempt.tick();
+    Configuration first = pending == null ? attempt.tick() : null;
     if (first == null) {
       return false;
     }
-    founding = null;
-    state.foundersLevel = lowestLevelAnswered;
-    state.enterTerm(state.currentTerm() + 1, state.self);
+    if (attempt.beginsWithSnapshot()) {
+      pending = first;
+      return false;
+    }
+    endFounding();
     EntryId id = new EntryId(state.currentTerm(), state.log().lastIndex() + 1);
     state.append(Entry.configuration(id, first));
     return true;
+  }
+
+  void foundWith(SnapshotDescriptor initial) {
+    endFounding();
+    state.snapshotReceived(initial, false);
+  }
+
+  private void endFounding() {
+    founding = null;
+    pending = null;
+    state.foundersLevel = lowestLevelAnswered;
+    state.enterTerm(state.currentTerm() + 1, state.self);
+  }
+
+  Optional<Configuration> pending() {
+    return Optional.ofNullable(pending);
+  }
+
+  /** Whether the newest snapshot is the one that began the cluster: no leader has term 1. */
+  boolean holdsInitialSnapshot() {
+    SnapshotDescriptor snapshot = state.snapshot();
+    return snapshot != null
+        && snapshot.last().term() == 1
+        && snapshot.last().equals(snapshot.configurationEntry())
+        && snapshot.configuration().founding() != Configuration.RESTORED;
+  }
+
+  void request(Configuration members) {
+    if (founding != null && state.isUnfounded() && !state.isRestored()) {
+      founding.request(members);
+    }
+  }
+
+  Optional<String> veto() {
+    return founding == null || !state.isUnfounded()
+        ? Optional.of("the cluster is already initialized")
+        : founding.veto();
+  }
+
+  String cancel() {
+    if (founding == null) {
+      return "";
+    }
+    if (pending != null) {
+      pending = null;
+      founding.listen(0); // It has ignored all messages.
+    }
+    return founding.cancel();
   }
 
   /** Why this peer takes part in no cluster yet, for people; empty when it follows a leader. */

@@ -113,7 +113,7 @@ public final class RaftCore {
 
   /** A message arrived. Anything may arrive: late, doubled, from another term. */
   public void step(Sender sender, Message message) {
-    if (degradedReason == null) {
+    if (degradedReason == null && newcomers.pending().isEmpty()) {
       messages.step(sender, message);
     }
   }
@@ -185,6 +185,41 @@ public final class RaftCore {
    */
   public void portOpened(long handshakeNanos) {
     newcomers.portOpened(handshakeNanos);
+  }
+
+  /** An operator asks this peer to bootstrap a cluster of these members, if all are empty. */
+  public void requestBootstrap(Configuration members) {
+    newcomers.request(members);
+  }
+
+  /** Why no cluster may be bootstrapped, as far as this peer knows; for people. */
+  public Optional<String> bootstrapVeto() {
+    return newcomers.veto();
+  }
+
+  /**
+   * Drops the request, and a {@link #pendingBootstrap} whose snapshot was not stored.
+   *
+   * @return what the bootstrap was waiting for; for people
+   */
+  public String cancelBootstrap() {
+    return newcomers.cancel();
+  }
+
+  /**
+   * The configuration of the initial snapshot that must be stored now. Until {@link #bootstrapped},
+   * this peer is neither empty nor a member, so it ignores all messages.
+   */
+  public Optional<Configuration> pendingBootstrap() {
+    return newcomers.pending();
+  }
+
+  /** The initial snapshot is durable. */
+  public void bootstrapped(SnapshotDescriptor snapshot) {
+    if (degradedReason == null) {
+      newcomers.foundWith(snapshot);
+      roles.becomeCandidate(false);
+    }
   }
 
   public Proposed propose(byte[] command) {
@@ -407,7 +442,7 @@ public final class RaftCore {
   public boolean hasFoundedAlone() {
     return state.configuration().founding() != 0
         && state.configuration().members().size() == 1
-        && state.log().headIndex() == 0;
+        && (state.log().headIndex() == 0 || newcomers.holdsInitialSnapshot());
   }
 
   /**

@@ -12,5 +12,6 @@ record NodeParts<R>(
     CatchUpReports catchUps,
     SnapshotReceiver receiver,
     SnapshotRestorer restorer,
+    Initializer initializer,
     SilenceWatch silence,
     Announcements<R> announcements) {}

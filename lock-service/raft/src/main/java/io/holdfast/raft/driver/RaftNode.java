@@ -1,5 +1,6 @@
 package io.holdfast.raft.driver;
 
+import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +101,7 @@ public final class RaftNode<R> implements EventLoop {
             new CatchUpReports(core, sender, listener),
             new SnapshotReceiver(core, storage),
             new SnapshotRestorer(core, storage, machine, policy.chunkBytes()),
+            new Initializer(core, storage, settings),
             new SilenceWatch(core, transport, settings.timing(), startNanos),
             new Announcements<>(core, listener, startNanos));
     nowNanos = startNanos;
@@ -140,6 +143,7 @@ public final class RaftNode<R> implements EventLoop {
       }
       parts.core().ignoredAsCopyBy(transport.ignoredAsCopyBy(parts.core().sender().store()));
       parts.core().tick();
+      parts.initializer().tick();
       parts.announcements().tick(turnNanos);
       parts.silence().check(turnNanos);
       parts.sender().tick(turnNanos);
@@ -474,6 +478,21 @@ public final class RaftNode<R> implements EventLoop {
     joined().requests().changeMembership(change, callback);
   }
 
+  /**
+   * Bootstraps a cluster with the {@linkplain BootstrapPolicy initial snapshot}, if all of these
+   * members report within a few election timeouts that they are empty. The callback may be called
+   * before this method returns.
+   *
+   * @param members this peer among them
+   */
+  public void initialize(Configuration members, Consumer<InitOutcome> callback) {
+    if (closing || closed) {
+      callback.accept(new InitOutcome.Unavailable(settings.self() + " is closing"));
+      return;
+    }
+    joined().initializer().request(members, callback);
+  }
+
   public NodeStatus status() {
     NodeParts<R> parts = joined();
     long foreignMessages = parts.announcements().foreignMessages();
@@ -542,6 +561,7 @@ public final class RaftNode<R> implements EventLoop {
     if (parts != null) {
       parts.taker().abort();
       parts.receiver().abandon();
+      parts.initializer().abort(settings.self() + " is closed");
       parts.requests().failAll(settings.self() + " is closed");
     }
     transport.close();
@@ -557,6 +577,7 @@ public final class RaftNode<R> implements EventLoop {
     parts.core().degrade(reason);
     parts.sender().stop();
     parts.taker().abort();
+    parts.initializer().abort(reason);
     parts.requests().failAll(reason);
     parts.core().takeReady();
     listener.roleChanged(Role.FOLLOWER, parts.core().currentTerm(), Optional.empty());

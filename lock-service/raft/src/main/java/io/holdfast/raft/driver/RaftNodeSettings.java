@@ -26,7 +26,8 @@ public record RaftNodeSettings(
     SnapshotPolicy snapshots,
     int featureLevel,
     boolean foundsWithoutSilentOnes,
-    ListedAddresses listed) {
+    ListedAddresses listed,
+    BootstrapPolicy bootstrap) {
   /**
    * The feature level of this program. A release that writes anything that the one before cannot
    * read, to the log, to snapshots or to other peers, raises it by one, and writes the new things
@@ -40,6 +41,30 @@ public record RaftNodeSettings(
       throw new IllegalArgumentException(
           "initialConfiguration is joint; a new cluster starts with one set of voters");
     }
+  }
+
+  /** A peer that bootstraps with an empty log. */
+  public RaftNodeSettings(
+      PeerId self,
+      Configuration initialConfiguration,
+      Timing timing,
+      ReplicationLimits replication,
+      NodeLimits limits,
+      SnapshotPolicy snapshots,
+      int featureLevel,
+      boolean foundsWithoutSilentOnes,
+      ListedAddresses listed) {
+    this(
+        self,
+        initialConfiguration,
+        timing,
+        replication,
+        limits,
+        snapshots,
+        featureLevel,
+        foundsWithoutSilentOnes,
+        listed,
+        BootstrapPolicy.EMPTY_LOG);
   }
 
   /** A peer that takes all addresses from its log. */
@@ -86,7 +111,8 @@ public record RaftNodeSettings(
         snapshots.retainedEntries(),
         featureLevel,
         foundsWithoutSilentOnes,
-        listed);
+        listed,
+        bootstrap.mode());
   }
 
   public RaftNodeSettings withTiming(Timing value) {
@@ -125,6 +151,21 @@ public record RaftNodeSettings(
         snapshots,
         featureLevel,
         foundsWithoutSilentOnes,
+        value,
+        bootstrap);
+  }
+
+  public RaftNodeSettings withBootstrap(BootstrapPolicy value) {
+    return new RaftNodeSettings(
+        self,
+        initialConfiguration,
+        timing,
+        replication,
+        limits,
+        snapshots,
+        featureLevel,
+        foundsWithoutSilentOnes,
+        listed,
         value);
   }
 
@@ -136,6 +177,6 @@ public record RaftNodeSettings(
       int level,
       boolean alone) {
     return new RaftNodeSettings(
-        self, initialConfiguration, times, sent, loop, kept, level, alone, listed);
+        self, initialConfiguration, times, sent, loop, kept, level, alone, listed, bootstrap);
   }
 }

@@ -35,7 +35,7 @@ record StorageAnswers<R>(
   public void snapshotSaved(SnapshotDescriptor snapshot) {
     mailbox.storageAnswered(
         () -> {
-          if (!parts.taker().saved(snapshot)) {
+          if (!parts.initializer().saved(snapshot) && !parts.taker().saved(snapshot)) {
             parts.receiver().saved(snapshot);
           }
         });
@@ -48,6 +48,7 @@ record StorageAnswers<R>(
           // Both may be writing a snapshot that ends at this entry; then both begin again.
           parts.taker().rejected(draft);
           parts.receiver().rejected(draft);
+          parts.initializer().rejected(draft, reason);
         });
   }
 

@@ -15,6 +15,7 @@ import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
+import io.holdfast.raft.driver.BootstrapPolicy.InitialSnapshot;
 import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.raft.spi.StateMachine;
 import io.holdfast.raft.spi.StorageException;
@@ -33,6 +34,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -127,9 +129,27 @@ public final class BackupRestore {
   public static Outcome withoutBackup(StorageSettings target, Configuration members, Instant now)
       throws BackupException {
     requireUsable(target, members);
+    return store(prepareEmpty(members, now), target, members);
+  }
+
+  /**
+   * The state of {@link #withoutBackup}, for a running peer that bootstraps a cluster. Its token
+   * floor equals its index.
+   */
+  public static InitialSnapshot initialSnapshot(Configuration members, Instant now) {
+    try {
+      BackupRestore empty = prepareEmpty(members, now);
+      empty.raiseTokenFloor(empty.last.index() + 1 - empty.tokenFloor);
+      return new InitialSnapshot(empty.last, empty.beginSnapshot());
+    } catch (BackupException e) {
+      throw new IllegalStateException("the clock reads " + now + ", and " + e.getMessage(), e);
+    }
+  }
+
+  private static BackupRestore prepareEmpty(Configuration members, Instant now)
+      throws BackupException {
     BackupHeader header = new BackupHeader("", EntryId.NONE, members);
-    return store(
-        prepare(new BackupReader.Backup(header, new LockStateMachine(), 0), now), target, members);
+    return prepare(new BackupReader.Backup(header, new LockStateMachine(), 0), now);
   }
 
   private static void requireUsable(StorageSettings target, Configuration members)
@@ -193,7 +213,9 @@ public final class BackupRestore {
    */
   public static BackupRestore prepare(BackupReader.Backup backup, Instant now)
       throws BackupException {
-    long byClock = now.getEpochSecond() << BITS_PER_SECOND;
+    long byClock =
+        (now.getEpochSecond() << BITS_PER_SECOND)
+            + ((long) now.getNano() << BITS_PER_SECOND) / TimeUnit.SECONDS.toNanos(1);
     EntryId from = backup.header().last();
     if (from.index() > Long.MAX_VALUE - 2 * RAISE) {
       throw new BackupException("the backup's index " + from.index() + " cannot be raised");

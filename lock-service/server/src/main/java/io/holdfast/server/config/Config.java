@@ -1,5 +1,6 @@
 package io.holdfast.server.config;
 
+import com.google.common.net.InetAddresses;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +43,9 @@ public final class Config {
 
   /** Whether a host name means this machine itself, as far as its text tells. */
   public static boolean isLoopback(String host) {
-    return host.equals("localhost") || host.startsWith("127.") || host.equals("[::1]");
+    return host.equalsIgnoreCase("localhost")
+        || (InetAddresses.isUriInetAddress(host)
+            && InetAddresses.forUriString(host).isLoopbackAddress());
   }
 
   /** The value of a key, empty for an optional one that is not set. */

@@ -1,10 +1,10 @@
 package io.holdfast.server.config;
 
-import io.holdfast.server.storage.Stores;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** The rules that join several keys. A rule is left out when one of its keys was refused. */
@@ -26,6 +26,7 @@ final class ConfigChecks {
     timingsFit();
     filesAreThere();
     peersAreKnown();
+    clientsAreKnown();
     return problems;
   }
 
@@ -35,16 +36,6 @@ final class ConfigChecks {
       if (!peers.byId().containsKey(config.get(ConfigKeys.PEER_ID))) {
         report(
             ConfigKeys.PEER_ID, "is not one of the ids in cluster.peers " + peers.byId().keySet());
-      } else if (usable(ConfigKeys.CLUSTER_JOIN)
-          && config.get(ConfigKeys.CLUSTER_JOIN)
-          && peers.byId().size() == 1
-          && usable(ConfigKeys.DATA_DIR)
-          && !Stores.canResume(config.get(ConfigKeys.DATA_DIR))) {
-        report(
-            ConfigKeys.CLUSTER_JOIN,
-            "needs the members of the cluster to join in cluster.peers, which lists only this"
-                + " peer, and data.dir is empty. List them, or restore a backup. To bootstrap a"
-                + " cluster whose tokens start at 1, remove this setting");
       }
     }
   }
@@ -105,23 +96,51 @@ final class ConfigChecks {
 
   /** Without TLS, anyone who reaches the peer port can act as a peer, which may do everything. */
   private void peersAreKnown() {
-    if (!usable(ConfigKeys.CLUSTER_PEERS)
-        || !usable(ConfigKeys.PEER_ID)
-        || !usable(ConfigKeys.PEER_TLS_ENABLED)
+    if (!usable(ConfigKeys.PEER_TLS_ENABLED)
         || config.get(ConfigKeys.PEER_TLS_ENABLED)
         || !usable(ConfigKeys.PEER_TRUST_NETWORK)
         || config.get(ConfigKeys.PEER_TRUST_NETWORK)) {
       return;
     }
-    PeerList.PeerAddress self =
-        config.get(ConfigKeys.CLUSTER_PEERS).byId().get(config.get(ConfigKeys.PEER_ID));
-    if (self != null
-        && !Config.isLoopback(config.find(ConfigKeys.PEER_BIND_HOST).orElse(self.host()))) {
+    if (exposedHost(ConfigKeys.PEER_BIND_HOST).isPresent()) {
       report(
           ConfigKeys.PEER_TLS_ENABLED,
           "leaves the peer port open to anyone who can reach it; configure"
               + " peer-tls.*, or set peer.trust-network = true if the network is trusted");
     }
+  }
+
+  /** Without authentication every caller is an administrator, which must be a choice. */
+  private void clientsAreKnown() {
+    if (config.isSet(ConfigKeys.AUTH_ENABLED)
+        || refused.contains(ConfigKeys.AUTH_ENABLED)
+        || !usable(ConfigKeys.TLS_CLIENT_CERTIFICATES)
+        || config.get(ConfigKeys.TLS_CLIENT_CERTIFICATES) == ClientCertificates.REQUIRED) {
+      return;
+    }
+    String problem =
+        "auth.enabled is not set, but the client port listens on %s, where every caller would be"
+            + " an administrator; set auth.enabled = true or tls.client-certificates = required"
+            + " (docs/security.md), or auth.enabled = false if the network is trusted";
+    exposedHost(ConfigKeys.CLIENT_BIND_HOST)
+        .map(
+            host ->
+                new ConfigProblem(
+                    ConfigKeys.AUTH_ENABLED.name(), "configuration", problem.formatted(host)))
+        .ifPresent(problems::add);
+  }
+
+  /** The host on which a port listens, if it is known and not loopback. */
+  private Optional<String> exposedHost(ConfigKey<String> bindHost) {
+    if (!usable(ConfigKeys.CLUSTER_PEERS)
+        || !usable(ConfigKeys.PEER_ID)
+        || refused.contains(bindHost)) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(
+            config.get(ConfigKeys.CLUSTER_PEERS).byId().get(config.get(ConfigKeys.PEER_ID)))
+        .map(self -> config.find(bindHost).orElse(self.host()))
+        .filter(host -> !Config.isLoopback(host));
   }
 
   private void neededWith(ConfigKey<Boolean> toggle, ConfigKey<?>... keys) {

@@ -52,17 +52,25 @@ public final class ConfigKeys {
           false,
           "Join an existing cluster. `cluster.peers` lists that cluster's members"
               + " and this peer, which does not participate until it is added with"
-              + " `holdfast member add`. A peer with this setting never bootstraps an empty cluster.");
+              + " `holdfast member add`. A peer with this setting never bootstraps a cluster by itself.");
+
+  public static final ConfigKey<Boolean> CLUSTER_AUTO_INIT =
+      defaulted(
+          "cluster.auto-init",
+          bool(),
+          false,
+          "For throwaway clusters; set it on every peer. Empty peers bootstrap a cluster without"
+              + " `holdfast init`, and its fencing tokens start at 1, also after a loss of the data.");
 
   public static final ConfigKey<Boolean> CLUSTER_FOUND =
       defaulted(
           "cluster.found",
           bool(),
           false,
-          "By default a new cluster bootstraps once all of `cluster.peers` are"
-              + " running. Set to `true` on one peer to bootstrap while a minority is"
+          "For embedded peers and `cluster.auto-init`, which otherwise wait for all of"
+              + " `cluster.peers`: set to `true` on one peer to bootstrap while a minority is"
               + " unreachable. Use it for one start only, and never if a missing peer may"
-              + " hold data.");
+              + " hold data. It has no effect on `holdfast init`.");
 
   public static final ConfigKey<Boolean> CLUSTER_OVERRIDE_ADDRESSES =
       defaulted(
@@ -459,7 +467,9 @@ public final class ConfigKeys {
           "auth.enabled",
           bool(),
           false,
-          "Require an authorized principal for every request except /health.");
+          "Require an authorized principal for every request except /health. Without it, every"
+              + " caller is an administrator. Must be set explicitly if the client port listens"
+              + " beyond loopback, unless `tls.client-certificates` is `required`.");
   public static final ConfigKey<Path> AUTH_PRINCIPALS_FILE =
       optional(
           "auth.principals-file",

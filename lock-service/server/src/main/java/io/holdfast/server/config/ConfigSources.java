@@ -66,13 +66,18 @@ public record ConfigSources(
   List<Assignment> fromDefaults() {
     List<Assignment> assignments = new ArrayList<>();
     for (ConfigKey<?> key : ConfigKeys.ALL) {
-      String name = "DEFAULT_" + key.environmentName();
+      String name = defaultName(key);
       String value = environment.get(name);
       if (value != null) {
         assignments.add(new Assignment(key.name(), value.strip(), "environment variable " + name));
       }
     }
     return assignments;
+  }
+
+  /** The environment variable that replaces the default of a key. */
+  static String defaultName(ConfigKey<?> key) {
+    return "DEFAULT_" + key.environmentName();
   }
 
   /** The assignments of the file, in order. */

@@ -1,21 +1,16 @@
 package io.holdfast.server.config;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** The single node that the container image starts when it is given no setting at all. */
+/** The single node of {@code holdfast server --development}. */
 public final class DevelopmentNode {
   /** To be logged at each start. */
   public static final String WARNING =
-      "no setting was given, so this is a single node FOR DEVELOPMENT ONLY: it has no replicas, no"
-          + " authentication and no TLS, and a second container like it grants the same locks. For"
-          + " production set HOLDFAST_PEER_ID and HOLDFAST_CLUSTER_PEERS";
+      "this is a single node FOR DEVELOPMENT ONLY: it has no replicas, by default no"
+          + " authentication and no TLS, and a second one grants the same locks";
 
   /**
    * Its data has a directory of its own below {@code data.dir}, so that it is never taken for a
@@ -23,44 +18,38 @@ public final class DevelopmentNode {
    */
   public static final String NAME = "development";
 
-  /** What a data directory may contain without being a configured peer's. */
-  private static final Set<String> HARMLESS = Set.of(NAME, "lost+found");
+  private static final String PEERS = "1=localhost:7800:7070";
+
+  private static final Map<ConfigKey<?>, String> DEFAULTS =
+      Map.of(
+          ConfigKeys.CLUSTER_ID, NAME,
+          ConfigKeys.CLUSTER_PEERS, PEERS,
+          ConfigKeys.PEER_ID, "1",
+          ConfigKeys.CLUSTER_AUTO_INIT, "true",
+          ConfigKeys.AUTH_ENABLED, "false");
 
   private DevelopmentNode() {}
 
   /**
-   * The settings of the development node.
+   * These sources, with the defaults and the data directory of the development node.
    *
-   * @param dataDirectory the image's own value of {@code data.dir}
-   * @return none if the sources have any setting beyond the image's own, or the directory has other
-   *     data
+   * @throws ConfigException if they are invalid, or configure a cluster
    */
-  public static List<String> flags(ConfigSources sources, Path dataDirectory) throws IOException {
-    Map<String, String> ofImage =
-        Map.of(
-            ConfigKeys.DATA_DIR.environmentName(),
-            dataDirectory.toString(),
-            ConfigKeys.CLIENT_BIND_HOST.environmentName(),
-            "0.0.0.0");
-    Map<String, String> given =
-        sources.fromEnvironment().stream()
-            .collect(Collectors.toMap(Assignment::key, Assignment::value));
-    if (sources.file().isPresent()
-        || !sources.flags().isEmpty()
-        || !given.equals(ofImage)
-        || hasOtherData(dataDirectory)) {
-      return List.of();
+  public static ConfigSources of(ConfigSources given) throws ConfigException {
+    Map<String, String> environment = new HashMap<>(given.environment());
+    DEFAULTS.forEach(
+        (key, value) -> environment.putIfAbsent(ConfigSources.defaultName(key), value));
+    Config config = Config.load(new ConfigSources(given.file(), environment, given.flags()));
+    if (!config.get(ConfigKeys.CLUSTER_PEERS).equals(PeerList.parse(PEERS))) {
+      throw new ConfigException(
+          List.of(
+              new ConfigProblem(
+                  ConfigKeys.CLUSTER_PEERS.name(),
+                  config.sourceOf(ConfigKeys.CLUSTER_PEERS),
+                  "cluster.peers is set, but --development runs a single node; remove one of them")));
     }
-    return List.of(
-        "cluster.id=" + NAME,
-        "cluster.peers=1=localhost:7800:7070",
-        "peer.id=1",
-        "data.dir=" + dataDirectory.resolve(NAME));
-  }
-
-  private static boolean hasOtherData(Path directory) throws IOException {
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries.anyMatch(entry -> !HARMLESS.contains(String.valueOf(entry.getFileName())));
-    }
+    List<String> flags = new ArrayList<>(given.flags());
+    flags.add("data.dir=" + config.get(ConfigKeys.DATA_DIR).resolve(NAME));
+    return new ConfigSources(given.file(), environment, flags);
   }
 }

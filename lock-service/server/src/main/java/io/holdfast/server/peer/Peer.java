@@ -10,6 +10,7 @@ import io.holdfast.raft.Configuration;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.driver.EventLoop;
 import io.holdfast.raft.driver.ForwardingListener;
+import io.holdfast.raft.driver.InitOutcome;
 import io.holdfast.raft.driver.NodeRunner;
 import io.holdfast.raft.driver.RaftNode;
 import io.holdfast.raft.spi.StorageException;
@@ -167,6 +168,12 @@ public final class Peer implements PeerPort, AutoCloseable {
   @Override
   public boolean backup(BackupSink sink) {
     return isRunning() && service.backup(clusterId(), sink);
+  }
+
+  @Override
+  public boolean initialize(Consumer<InitOutcome> taker) {
+    Configuration members = Configuration.ofVoters(settings.node().listed().members());
+    return isRunning() && node.execute(() -> node.initialize(members, taker));
   }
 
   @Override

@@ -31,6 +31,7 @@ public final class ConfigPage {
       cluster.peers      = 1=10.0.0.1:7800:7070,2=10.0.0.2:7800:7070,3=10.0.0.3:7800:7070
       peer.id            = 1
       peer.trust-network = true
+      auth.enabled = false
       data.dir           = /var/lib/holdfast
       ```
 

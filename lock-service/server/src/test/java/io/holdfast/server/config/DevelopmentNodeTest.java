@@ -1,8 +1,8 @@
 package io.holdfast.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -15,49 +15,36 @@ import org.junit.jupiter.api.io.TempDir;
 class DevelopmentNodeTest {
   @TempDir private Path data;
 
-  private Map<String, String> imageWith(String name, String value) {
-    Map<String, String> environment = new HashMap<>();
+  private Config inImageWith(Map<String, String> variables) throws ConfigException {
+    Map<String, String> environment = new HashMap<>(variables);
     environment.put("HOLDFAST_DATA_DIR", data.toString());
     environment.put("HOLDFAST_CLIENT_BIND_HOST", "0.0.0.0");
-    environment.put(name, value);
-    return environment;
-  }
-
-  private List<String> flagsWith(String name, String value) throws IOException {
-    return DevelopmentNode.flags(
-        new ConfigSources(Optional.empty(), imageWith(name, value), List.of()), data);
+    return Config.load(
+        DevelopmentNode.of(new ConfigSources(Optional.empty(), environment, List.of())));
   }
 
   @Test
-  void startsWithoutSettingsOnAnEmptyVolumeAndOnItsOwnData() throws Exception {
-    Files.createDirectory(data.resolve("lost+found"));
-    List<String> flags = flagsWith("HOLDFAST_JAVA_OPTS", "-Xmx64m");
-    Config config = Config.load(new ConfigSources(Optional.empty(), imageWith("A", "b"), flags));
-    assertThat(config.get(ConfigKeys.DATA_DIR)).hasParentRaw(data);
+  void needsNoSettingAndHasADirectoryOfItsOwn() throws Exception {
+    Config config = inImageWith(Map.of());
 
-    Files.createDirectory(config.get(ConfigKeys.DATA_DIR));
-    assertThat(flagsWith("A", "b")).isEqualTo(flags);
+    assertThat(config.get(ConfigKeys.DATA_DIR)).isEqualTo(data.resolve("development"));
+    assertThat(config.get(ConfigKeys.CLUSTER_AUTO_INIT)).isTrue();
   }
 
   @Test
-  void anySettingRulesItOut() throws IOException {
-    assertThat(flagsWith("HOLDFAST_PEER_ID", "1")).isEmpty();
-    assertThat(flagsWith("HOLDFAST_CLUSTER_PEERS", "")).isEmpty();
-    assertThat(flagsWith("HOLDFAST_CLUSTER_PERS", "misspelled")).isEmpty();
-    assertThat(flagsWith("HOLDFAST_DATA_DIR", "/elsewhere")).isEmpty();
-    assertThat(flagsWith("HOLDFAST_CLIENT_BIND_HOST", "127.0.0.1")).isEmpty();
-    Map<String, String> image = imageWith("A", "b");
-    for (ConfigSources sources :
-        List.of(
-            new ConfigSources(Optional.of(Path.of("peer.conf")), image, List.of()),
-            new ConfigSources(Optional.empty(), image, List.of("log.level=debug")))) {
-      assertThat(DevelopmentNode.flags(sources, data)).isEmpty();
-    }
+  void keepsAuthenticationThatIsConfigured() throws Exception {
+    String principals = Files.writeString(data.resolve("p.json"), "{}").toString();
+    Config config =
+        inImageWith(
+            Map.of("HOLDFAST_AUTH_ENABLED", "true", "HOLDFAST_AUTH_PRINCIPALS_FILE", principals));
+
+    assertThat(config.get(ConfigKeys.AUTH_ENABLED)).isTrue();
   }
 
   @Test
-  void theDataOfAConfiguredPeerRulesItOut() throws IOException {
-    Files.createFile(data.resolve("lock"));
-    assertThat(flagsWith("A", "b")).isEmpty();
+  void refusesTheConfigurationOfACluster() {
+    assertThatThrownBy(
+            () -> inImageWith(Map.of("HOLDFAST_CLUSTER_PEERS", "1=localhost:1:2,2=localhost:3:4")))
+        .hasMessageContaining("--development runs a single node");
   }
 }

@@ -51,7 +51,12 @@ class OwnAddressTest {
   private static Optional<String> check(String peers, String... more) throws ConfigException {
     List<String> flags = new ArrayList<>(List.of(more));
     flags.addAll(
-        List.of("peer.id=1", "data.dir=data", "peer.trust-network=true", "cluster.peers=" + peers));
+        List.of(
+            "peer.id=1",
+            "data.dir=data",
+            "peer.trust-network=true",
+            "auth.enabled=false",
+            "cluster.peers=" + peers));
     return OwnAddress.check(
         Config.load(new ConfigSources(Optional.empty(), Map.of(), flags)),
         host -> Optional.ofNullable(HOSTS.get(host)).map(InetAddresses::forString));

@@ -83,7 +83,8 @@ class EmbeddedPeerTest {
   void aSingleNodeKeepsItsTokensAcrossARestartAndReleasesItsLocksOnClose() throws Exception {
     EmbeddedPeer first = start(singleNode());
     first.awaitReady();
-    assertThat(first.client().lock("a").acquire().token()).isEqualTo(1);
+    long token = first.client().lock("a").acquire().token();
+    assertThat(token).as("from the clock, and exact as a double").isBetween(1L << 50, 1L << 53);
     assertThatIllegalStateException()
         .isThrownBy(() -> start(singleNode()))
         .withMessageContaining("in use by another peer in this JVM");
@@ -94,7 +95,7 @@ class EmbeddedPeerTest {
     EmbeddedPeer second = start(singleNode());
     second.awaitReady(TIMEOUT);
     try (HoldfastClient other = HoldfastClient.connect(second.clientAddress())) {
-      assertThat(other.lock("a").tryAcquire().map(Lease::token)).contains(2L);
+      assertThat(other.lock("a").tryAcquire().map(Lease::token)).contains(token + 1);
       assertThat(second.client().lock("a").tryAcquire()).isEmpty();
     }
   }
@@ -103,7 +104,7 @@ class EmbeddedPeerTest {
   void anInterruptedThreadClosesThePeerCompletelyAndKeepsItsInterrupt() throws Exception {
     EmbeddedPeer peer = start(singleNode());
     peer.awaitReady();
-    Lease unused = peer.client().lock("a").acquire();
+    long token = peer.client().lock("a").acquire().token();
     assertThat(peer.isLive()).isTrue();
     assertThat(peer.status()).isEqualTo("leads");
     Thread.currentThread().interrupt();
@@ -119,7 +120,7 @@ class EmbeddedPeerTest {
 
     EmbeddedPeer next = start(singleNode());
     next.awaitReady();
-    assertThat(next.client().lock("a").tryAcquire().map(Lease::token)).contains(2L);
+    assertThat(next.client().lock("a").tryAcquire().map(Lease::token)).contains(token + 1);
   }
 
   @Test

@@ -45,6 +45,7 @@ final class HostApplication {
     try (EmbeddedPeer peer =
         EmbeddedPeer.builder()
             .directory(directory.resolve("data"))
+            .set("cluster.auto-init", "true")
             .set("auth.enabled", "true")
             .set("auth.principals-file", principals.toString())
             .set("traces.endpoint", "http://" + HOST + ":" + collector.getAddress().getPort() + "/")

@@ -76,6 +76,7 @@ final class LivePeer implements AutoCloseable {
         new ArrayList<>(
             List.of(
                 "cluster.id=" + CLUSTER,
+                "cluster.auto-init=true",
                 "cluster.peers=1=127.0.0.1:" + peerPort + ":" + Ports.reserve(),
                 "peer.id=1",
                 "data.dir=" + folder.resolve("data")));

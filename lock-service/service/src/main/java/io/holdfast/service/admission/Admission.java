@@ -247,8 +247,14 @@ public final class Admission {
           false,
           context.isRemoved()
               ? "is not a member of the cluster"
-              : "is waiting to hear from the leader; a new peer is added with 'holdfast"
-                  + " member add'");
+              : context
+                  .node()
+                  .core()
+                  .waitsFor()
+                  .map(it -> "is not participating: " + it)
+                  .orElse(
+                      "is waiting to hear from the leader; a new peer is added with 'holdfast"
+                          + " member add'"));
     }
     String stalled = stallReason();
     if (stalled != null) {

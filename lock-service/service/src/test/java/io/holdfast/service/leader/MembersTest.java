@@ -35,8 +35,7 @@ class MembersTest {
       assertThat(errorOf(early.call(new Request.GetLock("x", false))))
           .isEqualTo(ErrorCode.UNAVAILABLE);
       assertThat(newcomer.service().state().ready()).isFalse();
-      assertThat(newcomer.service().state().detail())
-          .startsWith("is waiting to hear from the leader");
+      assertThat(newcomer.service().state().detail()).contains("holdfast member add");
 
       Reply.MemberList added = client.call(Reply.MemberList.class, ADD);
       assertThat(rolesOf(added))

@@ -71,6 +71,8 @@ public final class ContainerSettings {
     }
     Map<String, String> keys = configuration(peer.settings());
     keys.put("cluster.id", clusterId);
+    keys.putIfAbsent("cluster.auto-init", "true");
+    keys.putIfAbsent("auth.enabled", "false");
     if (!"true".equals(keys.get("peer-tls.enabled"))) {
       keys.put("peer.trust-network", "true");
     }

@@ -49,6 +49,7 @@ enum Endpoint {
   RETIRE_JOBS(HttpMethod.POST, "/v1/retire-jobs", Op.RETIRE_JOBS, "reason"),
   WATCH(HttpMethod.GET, "/v1/watch", Op.WATCH, "lock", "prefix", "from"),
   CLUSTER(HttpMethod.GET, "/v1/cluster", Op.CLUSTER),
+  INIT(HttpMethod.POST, "/v1/cluster/init", null, "reason"),
   TRANSFER(HttpMethod.POST, "/v1/cluster/transfer", Op.TRANSFER, "reason"),
   MEMBERS(HttpMethod.GET, "/v1/members", Op.MEMBERS),
   ADD_MEMBER(HttpMethod.POST, "/v1/members", Op.ADD_MEMBER, "reason"),

@@ -90,6 +90,11 @@ public final class HttpHandler {
         call.because(given.get(Parameters.REASON));
         EndSessions.begin(call, given.get("principal"), given.getOrDefault("now", "false"));
       }
+      case INIT -> {
+        administratorOnly(call, principal);
+        call.because(Parameters.of(endpoint, call.request()).get(Parameters.REASON));
+        Initialization.begin(call, vertx.getOrCreateContext());
+      }
       case METRICS -> pages.metrics(call, principal);
       case HEALTH_LIVE -> pages.live(call);
       case HEALTH_READY -> pages.ready(call, stopping);
