@@ -50,5 +50,5 @@ HEALTHCHECK --interval=5s --timeout=3s --start-period=20s --retries=3 CMD ["/opt
 # The script hands its process to Java, so that SIGTERM reaches the peer, which drains and stops.
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/opt/holdfast/bin/holdfast"]
-# Without any setting and without a configured peer's data, this is a single node for development.
-CMD ["server", "--development-in=/data"]
+# 'server --development' starts a single node that needs no setting.
+CMD ["server"]

@@ -1,4 +1,5 @@
-# A cluster of three peers: docker/build-images.sh && docker compose -f docker/compose.yaml up
+# A cluster of three peers: docker/build-images.sh && docker compose -f docker/compose.yaml up -d
+# A new cluster then waits for: docker compose -f docker/compose.yaml exec peer-1 holdfast init
 # Clients of this machine reach the peers at localhost:7071, 7072 and 7073. Read by compose v2 and by v1 (docker-compose).
 x-peer: &peer
   image: holdfast/peer
@@ -20,8 +21,7 @@ x-environment: &environment
   HOLDFAST_CLUSTER_ID: ${RESTORED_CLUSTER:-compose}
   HOLDFAST_DATA_DIR: /data/${RESTORED_CLUSTER:-}
   HOLDFAST_CLUSTER_PEERS: 1=peer-1:7800:7070,2=peer-2:7800:7070,3=peer-3:7800:7070
-  # These three are passed on from the shell or docker/.env, if they are set there.
-  HOLDFAST_CLUSTER_JOIN:
+  # These two are passed on from the shell or docker/.env, if they are set there.
   HOLDFAST_DATA_HEAL:
   HOLDFAST_SESSION_TTL_MAX_MILLIS:
   # An existing cluster keeps its maximum TTL. An image that does not know these variables ignores them.
@@ -29,6 +29,7 @@ x-environment: &environment
   DEFAULT_HOLDFAST_DATA_HEAL: "true"
   HOLDFAST_JAVA_OPTS: -Xmx256m
   HOLDFAST_PEER_TRUST_NETWORK: "true" # Only these containers are on the network of this file.
+  HOLDFAST_AUTH_ENABLED: "false" # The client ports are published on loopback only.
 services:
   peer-1:
     <<: *peer

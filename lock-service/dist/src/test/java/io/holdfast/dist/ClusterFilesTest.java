@@ -101,23 +101,6 @@ class ClusterFilesTest {
     assertThat(namesOf(3)).contains("lock-3.example", "proxy.example", "fd00:0:0:0:0:0:0:9");
   }
 
-  @Test
-  void theInstallPageSetsClusterJoinOnceInEveryGeneratedFile() throws Exception {
-    make("orders", "lock-1.example", "lock-2.example");
-    String page = Files.readString(Path.of("../../docs/install.md"));
-    String step = page.substring(page.indexOf("## 4."), page.indexOf("## Replace a peer"));
-    String commands = step.split("```")[3];
-
-    Process twice =
-        new ProcessBuilder("sh", "-ec", commands + commands).directory(folder.toFile()).start();
-
-    assertThat(twice.waitFor()).isZero();
-    for (String peer : List.of("orders/peer-1", "orders/peer-2")) {
-      assertThat(Files.readAllLines(folder.resolve(peer).resolve("holdfast.properties")))
-          .containsOnlyOnce("cluster.join = true");
-    }
-  }
-
   private List<String> namesOf(int peer) throws Exception {
     try (InputStream pem =
         Files.newInputStream(folder.resolve("orders/peer-" + peer + "/server.pem"))) {

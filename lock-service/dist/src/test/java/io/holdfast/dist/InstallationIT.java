@@ -255,6 +255,7 @@ class InstallationIT {
     return holdfast(
         "server",
         "--set=peer.id=1",
+        "--set=cluster.auto-init=true",
         "--set=peer.trust-network=true",
         "--set=data.dir=" + work.resolve("data"),
         "--set=cluster.peers=1="

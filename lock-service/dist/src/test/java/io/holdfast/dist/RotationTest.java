@@ -160,7 +160,7 @@ class RotationTest {
     String[] password = Files.readString(made.resolve("environment")).strip().split("=", 2);
     Path file = Files.writeString(etc(id).resolve("holdfast.properties"), settings);
     ConfigSources sources =
-        new ConfigSources(Optional.of(file), Map.of(password[0], password[1]), List.of());
+        new ConfigSources(Optional.of(file), Map.of(password[0], password[1]), id <= 2 ? List.of("cluster.auto-init=true") : List.of());
     peers.put(id, HoldfastServer.start(Config.load(sources)));
   }
 

@@ -36,7 +36,7 @@ class StatefulSetTest {
     try (LocalStatefulSet set = new LocalStatefulSet(folder)) {
       set.scale(3);
       long session = set.call("/v1/sessions", "ttlMillis", 600_000).path("session").asLong();
-      set.call("/v1/locks/held/acquire", "session", session);
+      long token = set.call("/v1/locks/held/acquire", "session", session).required("token").asLong();
       assertThat(set.voters(3)).containsExactly(1, 2, 3);
 
       set.scale(5);
@@ -59,7 +59,7 @@ class StatefulSetTest {
       HttpApi service = set.service();
       JsonNode lock = service.call("GET", "/v1/locks/held", null, Duration.ZERO);
       assertThat(lock.at("/holders/0/session").asLong()).isEqualTo(session);
-      assertThat(lock.path("token").asLong()).isEqualTo(1);
+      assertThat(lock.path("token").asLong()).isEqualTo(token);
     }
   }
 
