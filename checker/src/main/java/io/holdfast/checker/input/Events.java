@@ -73,8 +73,13 @@ final class Events {
       throw fields.unexpected(Field.PROCESS, "an integer, or a name such as \"nemesis\"");
     }
     checkIndex();
+    String type = type();
+    String open = builder.openFunction(client);
+    String function = Objects.requireNonNullElse(open == null ? function() : open, "");
+    ExtraFields.Alias alias = recording.extraFields.add(fields, type, function, row.line);
+    slot.setParsed(alias == null ? fields.recorded(Field.VALUE) : alias.value());
     int id =
-        switch (type()) {
+        switch (type) {
           case "invoke" -> invoke(client, time);
           case "ok" -> complete(client, Outcome.OK, time, row.line);
           case "fail" -> complete(client, Outcome.FAIL, time, row.line);
@@ -86,13 +91,8 @@ final class Events {
                       + "); expected \"type\" invoke, ok, fail or info, or a whole"
                       + " operation with \"call\" and \"return\" times");
         };
-    recording.hasResults |= fields.has(Field.VALUE) && !type().equals("invoke");
-    String further = fields.further(notes, name -> false);
+    String further = fields.further(notes, name -> alias != null && alias.name().equals(name));
     if (further != null) {
-      if (!recording.hasResults) {
-        fields.forEachFurther(
-            (name, value) -> recording.unknownColumns.putIfAbsent(name, row.line));
-      }
       builder.detail(id, further);
       recording.keepLockFields(id, recording.lockFieldsOf(fields));
     }
@@ -133,7 +133,6 @@ final class Events {
           "an invocation without \"f\"; expected the function's name"
               + (hasSteps ? ", such as txn; check list-append transactions with Elle" : ""));
     }
-    slot.setParsed(fields.recorded(Field.VALUE));
     int key = builder.keyId(Objects.toString(fields.get(Field.KEY), ""));
     return builder.invoke(process, builder.functionId(function), key, slot, time);
   }
@@ -150,7 +149,6 @@ final class Events {
     String error = Values.error(fields.get(Field.ERROR));
     String open = builder.openFunction(process);
     boolean fits = function == null || open == null || Functions.areSynonyms(function, open);
-    slot.setParsed(fields.recorded(Field.VALUE));
     int named = function == null || fits ? -1 : builder.functionId(function);
     int id = builder.complete(process, told, named, slot, time);
 

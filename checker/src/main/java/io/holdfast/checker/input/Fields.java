@@ -110,6 +110,10 @@ final class Fields {
     return has(field) ? matches[field.ordinal()].unitNanos() : 0;
   }
 
+  boolean hasFurther() {
+    return furtherCount > 0;
+  }
+
   /** The further fields as text, or {@code null}. Those that do not count are noted as ignored. */
   @Nullable String further(Notes notes, Predicate<String> counts) {
     if (furtherCount == 0) {

@@ -4,8 +4,10 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.Values;
-import io.holdfast.checker.input.format.Field;
+import io.holdfast.checker.meaning.LockFields;
 import io.holdfast.checker.model.Functions;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** Refuses a file whose verdict would depend on something that it does not state. */
@@ -27,48 +29,35 @@ final class Omissions {
                 && recording.history.functions().stream()
                     .map(Functions::usual)
                     .allMatch(WITH_ONE_VALUE::contains));
-
-    recording.unknownColumns.forEach(
-        (name, line) -> {
-          boolean isKnown =
-              name.isBlank()
-                  || name.equalsIgnoreCase("index")
-                  || options.ignores(name)
-                  || (isLock && recording.namesLockField(name));
-          if (!isKnown && !(recording.hasKeyField && hasResult)) {
-            String lacking =
-                recording.hasKeyField
-                    ? "output or outcome"
-                    : hasResult ? "key" : "key, output or outcome";
-            throw new HistoryException(
-                "the unknown column %s may be the %s, which the records lack; rename it, or pass --ignore-column %s"
-                    .formatted(
-                        Values.shown(name),
-                        lacking,
-                        name.matches("[\\w.-]+") ? name : "'" + name + "'"),
-                line);
-          }
-        });
+    for (String name : unknownColumns(recording, options)) {
+      // Beside 'acquired', an outcome may only say that the call returned.
+      boolean mayBeResult =
+          !hasResult || (isLock && !recording.hasOutputField && LockFields.isStatus(name));
+      if (!(isLock && recording.namesLockField(name)) && (mayBeResult || !recording.hasKeyField)) {
+        String lacking =
+            !mayBeResult
+                ? "key"
+                : recording.hasKeyField
+                    ? hasResult ? "output" : "output or outcome"
+                    : "key, output or outcome";
+        throw new HistoryException(
+            "the unknown column %s may be the %s, which the records lack; rename it, or pass %s"
+                .formatted(Values.shown(name), lacking, ignoring(name)),
+            Objects.requireNonNull(recording.unknownColumns.get(name)));
+      }
+    }
   }
 
-  /** Further fields of events are harmless, unless they may be the missing values. */
-  static void demandValues(Recording recording, ReadOptions options) {
-    boolean reads =
-        recording.history.functions().stream()
-            .map(Functions::usual)
-            .anyMatch(Set.of("read", "get", "dequeue")::contains);
-    recording.unknownColumns.forEach(
-        (name, line) -> {
-          Field field = Field.ofRecord(name).map(Field.Match::field).orElse(null);
-          if (!recording.hasResults
-              && (reads || field == Field.INPUT || field == Field.OUTPUT)
-              && !options.ignores(name)) {
-            throw new HistoryException(
-                "the events have %s, but no completion has a \"value\"; rename it to value, or pass --ignore-column %s"
-                    .formatted(Values.shown(name), name),
-                line);
-          }
-        });
+  /** Those that the options do not ignore, and that are no row numbers. */
+  static List<String> unknownColumns(Recording recording, ReadOptions options) {
+    return recording.unknownColumns.keySet().stream()
+        .filter(it -> !it.isBlank() && !it.equalsIgnoreCase("index") && !options.ignores(it))
+        .toList();
+  }
+
+  /** The option that ignores a column, as a shell needs it. */
+  static String ignoring(String name) {
+    return "--ignore-column " + (name.matches("[\\w.-]+") ? name : "'" + name + "'");
   }
 
   /** An operation without a key would be checked apart from the object that it concerns. */

@@ -46,8 +46,10 @@ final class Recording implements Function<UnaryOperator<String>, History>, Sourc
   /** The {@code value} of records that have an input and a result as well. */
   final Map<Integer, Object> thirdValues = new HashMap<>();
 
-  /** The columns that have a value and no meaning, each with its first line. */
+  /** The columns of records that have a value and no meaning, each with its first line. */
   final Map<String, Integer> unknownColumns = new LinkedHashMap<>();
+
+  final ExtraFields extraFields;
 
   /** By operation, the fields of a lock's value that were recorded beside the value. */
   final Map<Integer, Map<String, Object>> lockFields = new HashMap<>();
@@ -63,6 +65,7 @@ final class Recording implements Function<UnaryOperator<String>, History>, Sourc
   boolean records;
   boolean hasResults;
   boolean hasKeyField;
+  boolean hasOutputField;
 
   /** Whether a record has a field for the result or the outcome, besides {@code value}. */
   boolean hasResultField;
@@ -81,6 +84,7 @@ final class Recording implements Function<UnaryOperator<String>, History>, Sourc
     this.history = history;
     this.options = options;
     format = null;
+    extraFields = new ExtraFields(options);
   }
 
   /** Begins the recording of a file. */
@@ -88,6 +92,7 @@ final class Recording implements Function<UnaryOperator<String>, History>, Sourc
     history = new HistoryBuilder().build();
     this.options = options;
     this.format = format;
+    extraFields = new ExtraFields(options);
     timeUnit = options.timeUnit().orElse(timeUnit);
   }
 

@@ -127,6 +127,7 @@ final class Records {
     readTimes(entry);
     entry.outcome = settle(entry, outcome());
     recording.hasKeyField |= fields.has(Field.KEY);
+    recording.hasOutputField |= fields.has(Field.OUTPUT);
     recording.hasResultField |=
         fields.has(Field.OUTPUT)
             || fields.has(Field.OUTCOME)

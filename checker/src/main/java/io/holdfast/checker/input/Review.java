@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -69,7 +70,7 @@ public final class Review {
       boolean isLock = model instanceof BuiltIn<?> builtIn && builtIn.vocabulary().isOfLock();
       Omissions.demandKnownColumns(recording, options, isLock);
     } else {
-      Omissions.demandValues(recording, options);
+      recording.extraFields.demandHarmless(options);
     }
     History made;
     if (model instanceof BuiltIn<?> builtIn) {
@@ -254,20 +255,10 @@ public final class Review {
   }
 
   private List<String> findUnchecked() {
-    if (IntStream.range(0, history.size()).noneMatch(id -> history.outcome(id) == Outcome.OK)) {
-      String firstError =
-          IntStream.range(0, history.size())
-              .filter(id -> history.error(id) != null)
-              .mapToObj(
-                  id ->
-                      "; the first error is that of "
-                          + history.recordedFunction(id)
-                          + ": "
-                          + Values.shown(history.error(id)))
-              .findFirst()
-              .orElse("");
-      return List.of(
-          "no operation succeeded, so the history shows nothing about the service" + firstError);
+    Emptiness emptiness = new Emptiness(history, model);
+    Optional<String> nothing = emptiness.noSuccessWhy();
+    if (nothing.isPresent()) {
+      return List.of(nothing.get());
     }
     List<String> found = new ArrayList<>();
     if (interpretation != null) {
@@ -281,6 +272,11 @@ public final class Review {
                   found.add(
                       Values.returned(it.function(), it.output())
                           + ", which the model ignores; check that result, or do not record it"));
+    }
+    if (found.isEmpty()) {
+      List<String> columns =
+          recording.hasOutputField ? List.of() : Omissions.unknownColumns(recording, options);
+      emptiness.noObservationWhy(columns).ifPresent(found::add);
     }
     recording.thirdValues.keySet().stream()
         .sorted()

@@ -125,7 +125,8 @@ public final class Interpretation {
     }
     Draft draft = named.normalized();
     LockFields.respell(draft);
-    LockFields.merge(draft, source, field -> source.hasRecords() || field.equals("token"));
+    Set<String> telling = LockFields.telling(source);
+    LockFields.merge(draft, source, field -> source.hasRecords() || telling.contains(field));
     return draft.build();
   }
 

@@ -7,11 +7,13 @@ import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.model.Functions;
 import java.math.BigDecimal;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,6 +37,11 @@ public final class LockFields {
   /** Whether a field with this name belongs in a lock's value. */
   public static boolean isName(String name) {
     return NAME.matcher(name).matches();
+  }
+
+  /** Whether a field with this name says that a lock operation succeeded or failed. */
+  public static boolean isStatus(String name) {
+    return STATUSES.contains(name.strip().toLowerCase(Locale.ROOT));
   }
 
   /** Adds such a field under its usual name. A token that is no number is left out. */
@@ -102,6 +109,20 @@ public final class LockFields {
           }
         });
     return all;
+  }
+
+  /** The fields beside the values of events that cannot have another meaning than a lock's. */
+  static Set<String> telling(Source source) {
+    Set<String> names = new HashSet<>(Set.of("token"));
+    for (Map<String, Object> fields : source.lockFields().values()) {
+      if (fields.get("mode") instanceof String mode && LockValues.isMode(mode)) {
+        names.add("mode");
+      }
+      if (fields.get("ttl") instanceof String withUnit && withUnit.endsWith("s")) {
+        names.add("ttl");
+      }
+    }
+    return names;
   }
 
   /** A token is the result of a grant or a read. Everything else belongs to the request. */

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The errors that are an answer of the service, such as Maelstrom's. Other errors observe nothing.
@@ -26,7 +28,7 @@ public final class Refusals {
       Map.of(
           "dequeue", Set.of("empty", "exhausted"),
           "tryAcquire", Set.of("busy"),
-          "cas", Set.of("mismatch", "precondition-failed"));
+          "cas", Set.of("mismatch", "preconditionfailed"));
 
   private static final Set<String> NEED_KEY = Set.of("read", "get", "cas", "delete");
 
@@ -34,42 +36,67 @@ public final class Refusals {
   private static final Pattern NAME =
       Pattern.compile("(?s)\\[[:\"]?([\\w-]+)[\\s,\"\\]].*|:?([\\w -]+)(?::.*)?");
 
-  /** Maelstrom's errors as its protocol has them. Two of JavaScript have the same codes. */
-  private static final Pattern CODE =
+  /** A field that names the error in a map, as EDN, JSON or Java writes it. */
+  private static final Pattern FIELD =
       Pattern.compile(
-          "(?s)(?!.*(?:AbortError|QuotaExceededError))\\{(?:.*[\\s,])?[:\"]?code\"?[\\s=:]+(20|22)\\b.*");
+          "[{\\s,](?::(?:code|name|type)\\s|\"?(?:code|name|type)\"?\\s?[=:])\\s*[:\"]?([\\w.-]+)");
+
+  /** A map inside the error, such as its cause. */
+  private static final Pattern NESTED = Pattern.compile("(?<!^)\\{[^{}]*}");
+
+  /** Two errors of JavaScript have the same codes as those of Maelstrom. */
+  private static final Pattern OF_JAVASCRIPT = Pattern.compile("(?i)abort|quota");
+
+  private static final Map<String, String> OF_MAELSTROM =
+      Map.of("20", "key-does-not-exist", "22", "precondition-failed");
+
+  /** A field without a value says nothing about the key. */
+  private static final Set<String> UNSET = Set.of("nil", "null", "None", "none", "undefined");
 
   private Refusals() {}
 
   /** Whether the error is an answer to the operation with this usual name. */
   public static boolean isNamed(String function, String error) {
-    String name = nameOf(error);
-    return BY_FUNCTION.getOrDefault(function, Set.of()).contains(name)
-        || (NEED_KEY.contains(function) && Written.isWordForAbsence(name));
+    return answerIn(function, error).isPresent();
   }
 
-  private static String nameOf(String error) {
-    Matcher code = CODE.matcher(error.strip());
-    if (code.matches()) {
-      return code.group(1).equals("20") ? "key-does-not-exist" : "precondition-failed";
+  private static Optional<String> answerIn(String function, String error) {
+    return namesIn(error.strip())
+        .map(name -> OF_MAELSTROM.getOrDefault(name, name))
+        .map(name -> name.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", ""))
+        .filter(
+            name ->
+                BY_FUNCTION.getOrDefault(function, Set.of()).contains(name)
+                    || (NEED_KEY.contains(function) && Written.isWordForAbsence(name)))
+        .findFirst();
+  }
+
+  private static Stream<String> namesIn(String error) {
+    if (error.startsWith("{")) {
+      return OF_JAVASCRIPT.matcher(error).find()
+          ? Stream.empty()
+          : FIELD
+              .matcher(NESTED.matcher(error).replaceAll(""))
+              .results()
+              .map(field -> field.group(1))
+              .filter(name -> !UNSET.contains(name));
     }
-    Matcher name = NAME.matcher(error.strip());
+    Matcher name = NAME.matcher(error);
     return name.matches()
-        ? Objects.requireNonNullElse(name.group(1), name.group(2))
-            .toLowerCase(Locale.ROOT)
-            .replaceAll("[_ ]", "-")
-        : "";
+        ? Stream.of(Objects.requireNonNullElse(name.group(1), name.group(2)))
+        : Stream.empty();
   }
 
   /** Turns each such failure, which counts as not done so far, into what it observed. */
   static void observe(Draft draft, History recorded, BuiltIn<?> model) {
     for (int id = 0; id < draft.size(); id++) {
       String error = draft.outcome(id) == Outcome.NOT_DONE ? recorded.error(id) : null;
-      if (error == null || !isNamed(draft.function(id), error)) {
+      String answer = error == null ? null : answerIn(draft.function(id), error).orElse(null);
+      if (answer == null) {
         continue;
       }
       Returns returns = model.vocabulary().returns(draft.function(id));
-      if (returns == Returns.ELEMENT || !Written.isWordForAbsence(nameOf(error))) {
+      if (returns == Returns.ELEMENT || !Written.isWordForAbsence(answer)) {
         draft.refuse(id);
       } else if (returns == Returns.REMOVED) {
         draft.setOutcome(id, Outcome.OK);

@@ -16,6 +16,9 @@ class RefusalsAndStartsTest {
   @ValueSource(
       strings = {
         "NotFound",
+        "20",
+        "{:type :key-does-not-exist}",
+        "{:type :rpc-error, :code 20, :name :key-does-not-exist}",
         "ErrNoKey",
         "{:code 20, :message \"gone\"}",
         "key-does-not-exist: no such key",
@@ -37,6 +40,10 @@ class RefusalsAndStartsTest {
         ":timeout",
         "{:code 11}",
         "{:code 200}",
+        "{:code nil, :type :timeout}",
+        "{:code 11, :cause {:type :io, :code 20}}",
+        "{:text \"curl ended with code 20\"}",
+        "{:code 20, :message \"This operation was aborted\"}",
         "{:name \"AbortError\", :code 20}"
       })
   void anotherErrorObservesNothing(String error) {

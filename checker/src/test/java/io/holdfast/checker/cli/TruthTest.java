@@ -38,7 +38,7 @@ class TruthTest {
   private record Said(String verdict, String text) {}
 
   private static final Pattern ASKS =
-      Pattern.compile("--result|--model|--independent|initial value|no operation succeeded");
+      Pattern.compile("--result|--model|--independent|initial value|shows nothing");
 
   private final List<String> wrong = new ArrayList<>();
   private int checked;
@@ -73,13 +73,19 @@ class TruthTest {
 
   @ParameterizedTest
   @MethodSource("models")
-  void aLongRunOfACorrectObjectIsNeverInvalid(String model) {
+  void aLongRunOfACorrectObjectIsNeverInvalidAndNeedsAnOptionOnlyForOddResults(String model) {
+    int ordinary = 0;
     for (long seed = 0; seed < RUNS; seed++) {
       Recording recording = Recording.ofLongRun(model, seed);
       Said said = check(Models.named(model), recording.history(false));
 
       assertThat(said.verdict()).as("%s: %s", recording, said.text()).isIn("valid", "ambiguous");
+      if (recording.needsNoOption() && !recording.storesStatusWords()) {
+        ordinary++;
+        assertThat(said.verdict()).as("%s: %s", recording, said.text()).isEqualTo("valid");
+      }
     }
+    assertThat(ordinary).as("runs that must be valid").isPositive();
   }
 
   private static List<Recording> recordings(String model, int count) {

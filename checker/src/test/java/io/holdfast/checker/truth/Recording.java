@@ -2,6 +2,7 @@ package io.holdfast.checker.truth;
 
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
+import io.holdfast.checker.history.Values;
 import io.holdfast.checker.truth.Shape.Keys;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -97,6 +98,12 @@ public final class Recording {
   /** Whether the results are of a kind for which the models declare the right meaning. */
   public boolean needsNoOption() {
     return List.of(Style.STATUS, Style.BOOLEANS, Style.WORDS, Style.PREVIOUS).contains(style);
+  }
+
+  /** Whether a write may return "ok" or true as its status, or as the value that it replaced. */
+  public boolean storesStatusWords() {
+    return run.exchanges.stream()
+        .anyMatch(it -> it.call.function().matches("write|put") && Values.isWord(it.call.input()));
   }
 
   /** The truth. */
