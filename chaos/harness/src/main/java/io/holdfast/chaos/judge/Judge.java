@@ -122,8 +122,12 @@ final class Judge {
       lack.ifPresent(why -> lacks.add(workload.name() + ": " + why));
       lack.ifPresent(why -> untested.add(Untested.WORKLOAD.of(workload.name(), why)));
     }
-    UnplayedScene.in(run.history())
-        .forEach(it -> untested.add(Untested.SCENE.of(it.name(), it.why())));
+    for (UnplayedScene scene : UnplayedScene.in(run.history())) {
+      untested.add(Untested.SCENE.of(scene.name(), scene.why()));
+      if (scene.isRequired()) {
+        lacks.add("the scene '" + scene.name() + "' was not played: " + scene.why());
+      }
+    }
     return new Check.Result(judged, lacks, it -> it.with(it.outcome(), it.faults(), untested));
   }
 

@@ -27,11 +27,15 @@ final class CallScenes {
 
   private static final int STEPS_PER_TTL = 20;
 
+  /** For how long the scenes go on after the other workloads, if one has yet to be played. */
+  private static final Duration ENCORE_MAX = Duration.ofSeconds(45);
+
   final Loops loops;
   final WorkloadContext context;
   final Duration ttl;
   private final List<Supplier<CompletableFuture<Void>>> finals = new ArrayList<>();
   private final Set<CallKind> unplayed = EnumSet.noneOf(CallKind.class);
+  private final CompletableFuture<Void> requiredPlayed = new CompletableFuture<>();
 
   /** Starts the scenes of the kinds that the run may use. */
   CallScenes(Loops loops) {
@@ -61,8 +65,14 @@ final class CallScenes {
   /** Takes the scenes' locks once more, closes their clients, and records what was not played. */
   CompletableFuture<Void> finish() {
     for (CallKind kind : unplayed) {
-      new UnplayedScene(kind.scene(), "no round got that far before the run ended")
-          .record(context.recorder());
+      boolean isRequired = CallKind.OF_DRIVER.contains(kind);
+      String advice =
+          isRequired
+              ? "; use a less busy machine, or switch '%s' off in the driver (docs/driver-kit.md)"
+                  .formatted(kind.enabledBy())
+              : "";
+      String why = "no round got that far before the run ended" + advice;
+      new UnplayedScene(kind.scene(), why, isRequired).record(context.recorder());
     }
     return CompletableFuture.allOf(
         finals.stream().map(Supplier::get).toArray(CompletableFuture[]::new));
@@ -70,6 +80,20 @@ final class CallScenes {
 
   void played(CallKind kind) {
     unplayed.remove(kind);
+    if (!lacksRequired()) {
+      requiredPlayed.complete(null);
+    }
+  }
+
+  private boolean lacksRequired() {
+    return unplayed.stream().anyMatch(CallKind.OF_DRIVER::contains);
+  }
+
+  /** Completes when the driver's kinds have been played. Faults and load may have spoilt them. */
+  CompletableFuture<?> encore() {
+    return lacksRequired()
+        ? anyOf(requiredPlayed, loops.pause(ENCORE_MAX.toNanos()))
+        : completedFuture(null);
   }
 
   /** Without leases nothing may expire, so the user's TTL stays. */

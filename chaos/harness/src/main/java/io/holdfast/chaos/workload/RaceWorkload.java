@@ -108,6 +108,11 @@ record RaceWorkload() implements Workload {
     }
 
     @Override
+    public CompletableFuture<Void> drain() {
+      return calls.encore().thenCompose(played -> super.drain());
+    }
+
+    @Override
     public CompletableFuture<Void> finish() {
       CompletableFuture<Void> scenes = calls.finish();
       return new FinalAcquires(this)

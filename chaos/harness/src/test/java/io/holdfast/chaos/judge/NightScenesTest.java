@@ -40,6 +40,17 @@ class NightScenesTest extends WrittenRun {
         .doesNotContain("scene stalled acquire");
   }
 
+  @Test
+  void onlyASceneThatTheDriverHasSwitchedOnIsNeededForAVerdict() throws IOException {
+    grants(0, 30_000);
+    new UnplayedScene("stalled acquire", "a test").record(recorder);
+    new UnplayedScene(CallKind.MANY_LOCKS.scene(), "a test", true).record(recorder);
+
+    assertThat(judged(fault("kill", 5, 9)).reasons())
+        .filteredOn(it -> it.contains("scene"))
+        .containsExactly("the scene 'many locks' was not played: a test");
+  }
+
   private static List<String> skipped(RunRecord... runs) {
     var attempts = Stream.of(runs).map(it -> Night.Attempt.of("group", 1, 1, it, "")).toList();
     return Night.of("toy", attempts, List.of(), null).skipped().stream().map(Fact::name).toList();
