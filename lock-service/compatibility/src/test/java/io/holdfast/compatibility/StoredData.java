@@ -85,6 +85,7 @@ final class StoredData {
     expect(200, peer.on(prefix + "idle", "release", one, "'token':1"));
     expect(200, peer.on(prefix + "forced", "acquire", one, ""));
     expect(200, forceRelease(peer, prefix));
+    expect(200, peer.post("/v1/locks/" + prefix + "forced/force-release", "{'now':true}"));
     expect(200, peer.on(prefix + "forced", "acquire", other, ""));
     for (String job : List.of("succeeded", "failed", "running")) {
       expect(200, peer.on(prefix + job, "acquire", one, PERIOD));

@@ -115,7 +115,17 @@ class UpgradeIT {
       }
 
       upgrade(2);
+      if (release.equals(LAST)) {
+        peers.get(0).lead();
+        assertForcedRelease(client, "below-11", false);
+        restart(1, old.classPath()); // The old program opens what the new one has written.
+        peers.get(0).lead();
+        peers.get(0).await("the state is the same after a rollback", this::digestsAreEqual);
+        upgrade(1);
+      }
       upgrade(3);
+      awaitLevel(11);
+      assertForcedRelease(client, "at-11", true);
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(3);
       assertThat(client.applyAsLong("release", "throughout")).isEqualTo(1);
       assertThat(client.applyAsLong("acquire", "throughout")).isEqualTo(2);
@@ -157,9 +167,6 @@ class UpgradeIT {
 
   private void assertJobGainsItsHistory(String[] outcomes) throws Exception {
     Peer peer = peers.get(0);
-    peer.await(
-        "level 10 is in force",
-        () -> peer.get("/v1/cluster").json().path("enabledLevel").asInt() >= 10);
     runJob(3, true);
     runJob(5, true);
     assertThat(
@@ -168,6 +175,33 @@ class UpgradeIT {
                 .at("/jobs/0/periods")
                 .findValuesAsText("outcome"))
         .startsWith(outcomes);
+  }
+
+  private void awaitLevel(int level) throws Exception {
+    Peer peer = peers.get(0);
+    peer.await(
+        "level " + level + " is in force",
+        () -> peer.get("/v1/cluster").json().path("enabledLevel").asInt() >= level);
+  }
+
+  /** The old client reads the answers about a revoked hold, and gets the lock once it is free. */
+  private void assertForcedRelease(
+      ToLongBiFunction<String, String> old, String lock, boolean isDelayed) throws Exception {
+    Peer peer = peers.get(0);
+    String path = "/v1/locks/" + lock;
+    String acquire = "{'ttlMillis':600000,'requestId':'%s'}".formatted(lock);
+    peer.await("it is granted", () -> peer.post(path + "/acquire", acquire).status() == 200);
+    Callable<Peer.Answer> force =
+        () -> peer.post(path + "/force-release", "{'requestId':'force %s'}".formatted(lock));
+    peer.await("it is revoked", () -> force.call().status() == 200);
+    assertThat(force.call().json().path("delayMillis").asLong()).isEqualTo(isDelayed ? 600_000 : 0);
+    if (isDelayed) {
+      assertThat(old.applyAsLong("try", lock)).isZero();
+      peer.await(
+          "the delay is ended",
+          () -> peer.post(path + "/force-release", "{'now':true}").status() == 200);
+    }
+    assertThat(old.applyAsLong("acquire", lock)).isEqualTo(2);
   }
 
   private static HoldfastClient currentClient(String[] endpoints) {
@@ -223,8 +257,12 @@ class UpgradeIT {
   }
 
   private void upgrade(int id) throws Exception {
+    restart(id, Peer.OWN_CLASS_PATH);
+  }
+
+  private void restart(int id, String classPath) throws Exception {
     peers.get(id - 1).stop();
-    peers.set(id - 1, new Peer(plans.get(id - 1), Peer.OWN_CLASS_PATH));
+    peers.set(id - 1, new Peer(plans.get(id - 1), classPath));
     peers.get(id - 1).awaitReady();
   }
 
