@@ -159,6 +159,44 @@ class SlowDiskScenarioTest {
     awaitSuccessorOf(cluster, leader, 1_500);
   }
 
+  /** After a second the term is stalled for both followers, and they may start an election. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderWhoseDiskHangsBeginsNoTransferWhileAFollowerCannotStoreItsSnapshot(
+      boolean hasNoRoom) {
+    RaftCluster cluster = new RaftCluster(3, 1, it -> RaftCluster.snapshotting(it, 5, 0), 0);
+    RaftPeer leader = cluster.awaitLeader();
+    RaftPeer behind = cluster.others(leader).get(0);
+    cluster.isolate(behind);
+    for (int i = 0; i < 20; i++) {
+      cluster.agree("missed " + i, 2);
+    }
+    if (hasNoRoom) {
+      behind.health().refuseSnapshots(1);
+    } else {
+      hang(cluster, behind);
+    }
+    cluster.reconnect(behind);
+    cluster.runMillis(2_000);
+    hang(cluster, leader);
+    write(cluster, leader, 900);
+    assertConfirmsARead(cluster, leader, 10);
+  }
+
+  @Test
+  void aWaitForAnAbsentFollowerDoesNotDelayTheReplacementOfALeaderWhoseDiskHangs() {
+    RaftCluster cluster = new RaftCluster(3, 1);
+    cluster.agree("together", 3);
+    RaftPeer leader = cluster.awaitLeader();
+    RaftPeer absent = cluster.others(leader).get(0);
+    absent.crash();
+    cluster.runMillis(300);
+    hang(cluster, leader);
+    write(cluster, leader, 3_000);
+    absent.start();
+    awaitSuccessorOf(cluster, leader, 1_000);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3})
   void aCandidateWhoseDiskHangsDelaysTheOthersByOneTimeout(int hung) {

@@ -21,10 +21,10 @@ final class DiskLag {
   private final RaftState state;
   private long durableIndex;
 
-  /** When {@link #durableIndex} last rose, or covered the whole log. */
-  private long progressNanos;
+  /** When {@link #durableIndex} last rose or covered the whole log, or followers were absent. */
+  private long sharedSinceNanos;
 
-  /** The same, or when the followers were last not ahead of it. */
+  /** When {@link #durableIndex} last rose, or the followers were not ahead of it. */
   private long keptUpNanos;
 
   private long toleratedNanos;
@@ -32,28 +32,33 @@ final class DiskLag {
 
   DiskLag(RaftState state) {
     this.state = state;
-    progressNanos = state.now();
+    sharedSinceNanos = state.now();
     keptUpNanos = state.now();
   }
 
   /**
    * Called once per heartbeat.
    *
+   * @param followersRespond whether a majority without the leader does; a wait for an absent peer
+   *     says nothing about its disk
    * @param followersAreAhead whether a majority without the leader could commit more than it has
    */
-  void observe(boolean followersAreAhead) {
+  void observe(boolean followersRespond, boolean followersAreAhead) {
     long now = state.now();
     long timeout = state.timing.electionTimeoutMaxNanos();
     long durable = state.persist().durableIndex();
     if (durable != durableIndex || durable == state.log().lastIndex()) {
       durableIndex = durable;
-      progressNanos = now;
+      sharedSinceNanos = now;
       keptUpNanos = now;
+    }
+    if (!followersRespond) {
+      sharedSinceNanos = now;
     }
     toleratedNanos -= toleratedNanos / DECAY;
     if (!followersAreAhead) {
       keptUpNanos = now;
-      long sharedNanos = Math.min(now - progressNanos, state.persist().oldestAgeNanos(now));
+      long sharedNanos = Math.min(now - sharedSinceNanos, state.persist().oldestAgeNanos(now));
       toleratedNanos =
           Math.max(
               toleratedNanos,

@@ -268,6 +268,12 @@ final class LeaderRole {
     }
   }
 
+  private boolean followersRespond() {
+    return Quorum.reachedBy(
+            state.configuration(), peer -> valueOf(peer, it -> responds(it) ? 1 : 0, 0, 0))
+        > 0;
+  }
+
   /**
    * Whether a majority of followers has more than this peer's disk. A follower that waits for
    * entries or a snapshot from that disk counts, because it would get them from another leader.
@@ -528,7 +534,7 @@ final class LeaderRole {
       }
       levels.beginIfHigher();
       replicator.heartbeat(trackers.values(), reads.round());
-      disk.observe(followersAreAhead());
+      disk.observe(followersRespond(), followersAreAhead());
       handOverIfStrained();
       exposeStalledRound();
       nextHeartbeatNanos = state.now() + state.timing.heartbeatNanos();

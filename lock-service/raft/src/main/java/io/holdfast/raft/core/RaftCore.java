@@ -174,6 +174,7 @@ public final class RaftCore {
         && degradedReason == null
         && Quorum.isQuorum(state.configuration(), peers::contains)) {
       roles.becomeFollower(state.currentTerm(), null);
+      roles.election = null; // its own vote was that of the store
       state.giveUpStore();
     }
   }

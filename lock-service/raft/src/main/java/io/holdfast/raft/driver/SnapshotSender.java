@@ -227,6 +227,7 @@ final class SnapshotSender {
       if (transfer == null) {
         continue;
       }
+      tracker.readsSnapshot(transfer.readingOffset != NOT_READING);
       if (tracker.state() != PeerTracker.State.SNAPSHOT) {
         transfers.remove(tracker.peer()); // it caught up in another way
       } else if (nowNanos - transfer.retryAtNanos >= 0

@@ -59,6 +59,7 @@ public final class PeerTracker {
   private boolean paced = true;
   private boolean answered;
   private boolean needsNewerSnapshot;
+  private boolean readsSnapshot;
   private long lastHeardNanos;
   private boolean disconnected;
   private int featureLevel;
@@ -480,9 +481,15 @@ public final class PeerTracker {
     return fetchTicket;
   }
 
-  /** Whether the leader must read entries or a snapshot from its storage for this peer. */
+  public void readsSnapshot(boolean reads) {
+    readsSnapshot = reads;
+  }
+
+  /**
+   * Whether the peer waits for the leader's storage: for entries, or a snapshot that it accepts.
+   */
   public boolean needsStorage() {
-    return fetchTicket != 0 || state == State.SNAPSHOT;
+    return fetchTicket != 0 || (state == State.SNAPSHOT && readsSnapshot && !needsNewerSnapshot);
   }
 
   public void fetching(long ticket) {

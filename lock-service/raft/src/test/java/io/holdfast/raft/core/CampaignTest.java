@@ -65,6 +65,16 @@ class CampaignTest {
   }
 
   @Test
+  void aCopyThatHasGivenUpItsStoreCountsNoLateVote() {
+    CoreBench bench = empty(3);
+    RaftCore core = candidate(bench);
+    bench.durable(1);
+    core.ignoredAsCopyBy(List.of(CoreBench.id(2), CoreBench.id(3)));
+    bench.step(2, 1, new VoteReply(1, true));
+    assertThat(core.role()).isEqualTo(Role.FOLLOWER);
+  }
+
+  @Test
   void aVoterSupportsNoFurtherElectionWhileVotesAreBeingWritten() {
     CoreBench bench = empty(3);
     RaftCore voter = bench.add(2, 0);
