@@ -200,8 +200,7 @@ public final class ConfigKeys {
           integer(20, 60_000),
           300,
           "A follower starts an election after hearing from no leader for at least"
-              + " this long. Must be at least three heartbeats, and no less than the"
-              + " disk's fsync latency.");
+              + " this long. Must be at least three heartbeats.");
   public static final ConfigKey<Integer> RAFT_ELECTION_TIMEOUT_MAX_MILLIS =
       defaulted(
           "raft.election-timeout-max-millis",
