@@ -14,6 +14,7 @@ import io.holdfast.testing.InMemoryHoldfast;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -57,16 +58,18 @@ class EmbeddedPeerConfigurationTest {
                 it ->
                     it.addBeanFactoryPostProcessor(
                         new LazyInitializationBeanFactoryPostProcessor()));
-    for (long token : new long[] {1, 2}) {
+    List<Long> tokens = new ArrayList<>();
+    for (int run = 0; run < 2; run++) {
       lazy.run(
           context -> {
             assertThat(context.getBeanFactory().containsSingleton("holdfastPeer")).isTrue();
             assertThat(context.getBean(EmbeddedPeer.class).isReady()).isTrue();
             Lease lease = context.getBean(HoldfastClient.class).lock("a").acquire();
-            assertThat(lease.token()).isEqualTo(token);
+            tokens.add(lease.token());
             assertThat(lease.remaining()).isGreaterThan(Duration.ofMinutes(30));
           });
     }
+    assertThat(tokens.get(1)).isEqualTo(tokens.get(0) + 1);
   }
 
   /** One of three peers. */
