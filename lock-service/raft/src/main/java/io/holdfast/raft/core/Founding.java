@@ -48,8 +48,8 @@ final class Founding {
 
   private static final String EMPTY =
       "its data directory is empty. For a new cluster, run 'holdfast init' once. If the cluster has"
-          + " had data, check data.dir, or restore a backup. Before you replace a lost cluster,"
-          + " wait until its leases have expired";
+          + " had data, start its other peers, check data.dir, or restore a backup. Before you"
+          + " replace a lost cluster, wait until its leases have expired";
 
   private final RaftState state;
   private final BootstrapMode mode;
@@ -350,8 +350,7 @@ final class Founding {
           + " with a new cluster.id";
     }
     if (!founders.isVoter(state.self)) {
-      return "it is waiting to be added to an existing cluster with 'holdfast member"
-          + " add' (cluster.join = true), and "
+      return "it is waiting to be added to an existing cluster with 'holdfast member add', and "
           + EMPTY;
     }
     if (found.contains(Holding.CLUSTER_WITHOUT_ASKER)) {

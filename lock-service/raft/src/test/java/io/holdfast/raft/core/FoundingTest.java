@@ -210,7 +210,7 @@ class FoundingTest {
     run(3_000);
     assertThat(first.lastEntry()).isEqualTo(EntryId.NONE);
     assertThat(first.waitsFor()).get().asString().contains("peer-3", "cluster.join");
-    assertThat(joining.waitsFor()).get().asString().contains("cluster.join");
+    assertThat(joining.waitsFor()).get().asString().contains("member add", "holdfast init");
   }
 
   @Test
