@@ -14,6 +14,11 @@ public record Member(PeerId id, String peerAddress, String clientAddress, long s
   /** No store has this identity. */
   public static final long UNKNOWN_STORE = -1;
 
+  /** Whether this is the identity that a recognised copy has until a leader admits it. */
+  public static boolean isCopy(long store) {
+    return store < UNKNOWN_STORE;
+  }
+
   /** A member of which only the addresses are known. */
   public Member(PeerId id, String peerAddress, String clientAddress) {
     this(id, peerAddress, clientAddress, 0);

@@ -103,12 +103,20 @@ class CopiedMemberIT {
       start(Machine.ONE, Machine.COPY);
       await("no leader").during(Duration.ofSeconds(5)).until(() -> !isReady(Machine.ONE));
 
-      start(Machine.THREE, Machine.TWO);
-      awaitReady(Machine.ONE, Machine.TWO, Machine.THREE);
+      start(Machine.TWO);
+      awaitReady(Machine.ONE, Machine.TWO);
+      await("the copy is not admitted")
+          .during(Duration.ofSeconds(3))
+          .until(() -> !isReady(Machine.COPY));
+
+      stop(Machine.TWO);
+      start(Machine.THREE);
+      acquireAt(Machine.ONE); // The original has kept its vote.
       Reply.LockState payroll = admin(Machine.ONE).lock("payroll").reply();
       assertThat(payroll.holders())
           .singleElement()
           .matches(it -> it.token().value() == lease.token());
+      start(Machine.TWO); // for the holder's close
     }
   }
 
@@ -119,11 +127,11 @@ class CopiedMemberIT {
 
     long moved = moveThreeToTheCopy().index();
     awaitReady(Machine.COPY);
-    await("peer 3 is demoted and promoted, in two entries each")
+    await("peer 3 is admitted as a copy and then as a new store, in four entries each")
         .ignoreException(Problem.class)
         .until(
             () -> admin(Machine.ONE).members().reply(),
-            list -> !list.changing() && list.index() >= moved + 4);
+            list -> !list.changing() && list.index() >= moved + 8);
     stop(Machine.THREE, Machine.TWO);
     acquireAt(Machine.ONE);
     assertThat(storeOf(Machine.THREE)).isEqualTo(store);

@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,12 +169,17 @@ public final class RaftCore {
   /**
    * These other peers ignore this process, because another one has its store identity. If they are
    * a majority of the voters, it gives that identity up: their verdict ends with their processes.
-   * With an even number of voters, any two majorities share another voter, so a copy is harmless.
+   * Its own configuration may be outdated, so a majority in a newer one of theirs counts too.
    */
-  public void ignoredAsCopyBy(List<PeerId> peers) {
-    if (!peers.isEmpty()
-        && degradedReason == null
-        && Quorum.isQuorum(state.configuration(), peers::contains)) {
+  public void ignoredAsCopyBy(SortedMap<PeerId, ConfigurationHistory.Placed> peers) {
+    if (peers.isEmpty() || degradedReason != null) {
+      return;
+    }
+    ConfigurationHistory.Placed own = state.configurations().newest();
+    Stream<ConfigurationHistory.Placed> newer =
+        peers.values().stream().filter(it -> !own.entry().isAtLeastAsUpToDateAs(it.entry()));
+    if (Stream.concat(Stream.of(own), newer)
+        .anyMatch(it -> Quorum.isQuorum(it.configuration(), peers::containsKey))) {
       roles.becomeFollower(state.currentTerm(), null);
       roles.election = null; // its own vote was that of the store
       state.giveUpStore();

@@ -4,6 +4,7 @@ import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
+import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.log.RaftLog;
@@ -183,6 +184,9 @@ final class RaftState {
     if (!persist.isDurable(storeKnownWithBatch)) {
       return false; // is being written
     }
+    if (Member.isCopy(store) && !configuration().names(self, store)) {
+      return false; // A leader may send here by a guess. Only this entry proves a move.
+    }
     formerStore = store;
     store = newIdentity();
     storeHardState();
@@ -192,10 +196,11 @@ final class RaftState {
 
   /**
    * This process is a copy, and the original keeps the identity. No further message carries it,
-   * even before the new one is durable. The log stays, so this store never passes for an empty one.
+   * even before the new one is durable. That one says {@link Member#isCopy}. The log stays, so this
+   * store never passes for an empty one.
    */
   void giveUpStore() {
-    store = newIdentity();
+    store = Member.UNKNOWN_STORE - newIdentity();
     formerStore = store;
     storeHardState();
     storeKnownWithBatch = persist.coveringBatch();
@@ -276,6 +281,9 @@ final class RaftState {
 
   /** This term has a leader, which has committed up to the index. */
   void metLeader(long leaderCommit) {
+    if (Member.isCopy(store)) {
+      takeForAnotherStore(); // A voter must not stay marked: its peers follow no move of a copy.
+    }
     if (joinedAt == null) {
       EntryId committed = new EntryId(currentTerm, leaderCommit);
       joinedAt = log.last().isAtLeastAsUpToDateAs(committed) ? log.last() : committed;

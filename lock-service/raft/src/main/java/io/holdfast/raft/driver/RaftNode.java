@@ -110,6 +110,7 @@ public final class RaftNode<R> implements EventLoop {
     storage.start(
         new StorageAnswers<>(mailbox, parts, this::restored, cause -> degrade(parts, cause)));
     transport.start(new Arrivals());
+    transport.configured(core.configurationAt(Long.MAX_VALUE));
     transport.connect(core.contacts());
   }
 
@@ -332,6 +333,7 @@ public final class RaftNode<R> implements EventLoop {
   private boolean emit(NodeParts<R> parts) {
     Ready ready = parts.core().takeReady();
     if (ready.configurationChanged()) {
+      transport.configured(parts.core().configurationAt(Long.MAX_VALUE));
       transport.connect(parts.core().contacts());
     }
     for (Outbound outbound : ready.messages()) {

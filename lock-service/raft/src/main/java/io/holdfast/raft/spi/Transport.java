@@ -2,10 +2,13 @@ package io.holdfast.raft.spi;
 
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.membership.ConfigurationHistory.Placed;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.Sender;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
  * Carries messages between peers, as datagrams: a message may be lost, doubled, delayed or
@@ -60,13 +63,16 @@ public interface Transport extends AutoCloseable {
     return true;
   }
 
+  /** The newest configuration in this peer's log, for the copies that it ignores. */
+  default void configured(Placed newest) {}
+
   /**
    * The other peers that currently ignore this process, because another one responds with this
-   * store at the member's address. No peer may be reported to both processes at the same time.
-   * Called in every turn.
+   * store at the member's address; each with its configuration. No peer may be reported to both
+   * processes at the same time. Called in every turn.
    */
-  default List<PeerId> ignoredAsCopyBy(long store) {
-    return List.of();
+  default SortedMap<PeerId, Placed> ignoredAsCopyBy(long store) {
+    return Collections.emptySortedMap();
   }
 
   /** For display; no decision depends on it. */

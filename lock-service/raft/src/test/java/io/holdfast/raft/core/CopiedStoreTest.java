@@ -8,12 +8,18 @@ import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
+import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.membership.ConfigurationHistory.Placed;
 import io.holdfast.raft.membership.MembershipChange;
+import io.holdfast.raft.message.Message.AppendEntries;
+import io.holdfast.raft.message.Message.Heartbeat;
 import io.holdfast.raft.spi.LogStorage;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,7 +42,7 @@ class CopiedStoreTest {
   })
   void onlyAMajorityOfAllVotersEndsAnIdentity(int voters, String ignoring, boolean givenUp) {
     RaftCore core = CoreBench.ofFresh(voters).core(1);
-    core.ignoredAsCopyBy(peers(ignoring));
+    core.ignoredAsCopyBy(peers(ignoring, core.configurationAt(Long.MAX_VALUE)));
     assertThat(core.sender().store() != storeOf(1)).isEqualTo(givenUp);
   }
 
@@ -50,8 +56,24 @@ class CopiedStoreTest {
     Entry joint = Entry.configuration(new EntryId(1, 1), all.jointWith(three));
     RaftCore core = five.add(1, new HardState(1, null, storeOf(1)), List.of(joint));
 
-    core.ignoredAsCopyBy(peers(ignoring));
+    core.ignoredAsCopyBy(peers(ignoring, core.configurationAt(Long.MAX_VALUE)));
     assertThat(core.sender().store() != storeOf(1)).isEqualTo(givenUp);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 3, 3, true", "5, 3, 1, false", "3, 5, 3, true"})
+  void aMajorityCountsInTheOwnOrANewerConfiguration(
+      int own, int theirs, long theirIndex, boolean givenUp) {
+    CoreBench cores = CoreBench.ofFresh(own);
+    List<Entry> log =
+        List.of(
+            Entry.noOp(new EntryId(1, 1)),
+            Entry.configuration(new EntryId(1, 2), cores.core(1).configuration()));
+    RaftCore core = cores.add(1, new HardState(1, null, storeOf(1)), log);
+    Configuration other = CoreBench.ofFresh(theirs).core(1).configuration();
+
+    core.ignoredAsCopyBy(peers("2 3", new Placed(new EntryId(1, theirIndex), other)));
+    assertThat(Member.isCopy(core.sender().store())).isEqualTo(givenUp);
   }
 
   @Test
@@ -85,7 +107,7 @@ class CopiedStoreTest {
   void aMemberThatMovesToItsCopyVotesWithTheNewStore() {
     bench.elect(3);
     ignore();
-    for (int heartbeat = 0; heartbeat < 5; heartbeat++) {
+    for (int heartbeat = 0; heartbeat < 10; heartbeat++) {
       bench.tick(3, 50);
       bench.settle();
     }
@@ -93,11 +115,23 @@ class CopiedStoreTest {
     assertThat(members.voters()).contains(id(1));
     assertThat(members.member(id(1)).store())
         .isEqualTo(copy.sender().store())
+        .isPositive()
         .isNotEqualTo(storeOf(1));
   }
 
+  @Test
+  void aCopyStaysOneWhileALeaderSendsToItWithoutAdmittingIt() {
+    bench.elect(3);
+    ignore();
+    bench.durable(1);
+    bench.step(3, 1, new Heartbeat(1, 9, 1));
+    bench.step(3, 1, new AppendEntries(1, copy.lastEntry(), List.of(), 1, 1));
+    bench.durable(1);
+    assertThat(copy.sender().store()).matches(Member::isCopy);
+  }
+
   private void ignore() {
-    copy.ignoredAsCopyBy(peers("2 3"));
+    copy.ignoredAsCopyBy(peers("2 3", copy.configurationAt(Long.MAX_VALUE)));
     bench.collect(1);
   }
 
@@ -106,7 +140,9 @@ class CopiedStoreTest {
     return Objects.requireNonNull(last.hardState());
   }
 
-  private static List<PeerId> peers(String ids) {
-    return Arrays.stream(ids.split(" ")).map(it -> id(Integer.parseInt(it))).toList();
+  private static SortedMap<PeerId, Placed> peers(String ids, Placed theirs) {
+    SortedMap<PeerId, Placed> peers = new TreeMap<>();
+    Arrays.stream(ids.split(" ")).forEach(it -> peers.put(id(Integer.parseInt(it)), theirs));
+    return peers;
   }
 }

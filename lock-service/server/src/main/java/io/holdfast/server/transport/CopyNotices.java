@@ -1,12 +1,17 @@
 package io.holdfast.server.transport;
 
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.membership.ConfigurationHistory.Placed;
 import io.holdfast.server.transport.Greeting.Copy;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notifies ignored copies in this peer's greetings, and keeps the notices about this process, which
@@ -30,7 +35,7 @@ final class CopyNotices {
   /** Exceeds the validity of a notice that has spent as long in transit. */
   private static final int CHANGE_OF_SIDES_SILENCES = 10;
 
-  private record Received(long store, long atNanos) {}
+  private record Received(Copy notice, long atNanos) {}
 
   private final long ownId;
   private final long silenceNanos;
@@ -41,9 +46,16 @@ final class CopyNotices {
   /** When each process was last named. It outlives links, which a member's move replaces. */
   private final Map<Long, Long> namedAtNanos = new HashMap<>();
 
+  /** This peer's newest configuration; null until Raft has started. */
+  private @Nullable Placed members;
+
   CopyNotices(long epoch, LinkTiming timing) {
     this.ownId = PeerProcesses.idOf(epoch);
     this.silenceNanos = timing.raft().silenceNanos();
+  }
+
+  synchronized void configured(Placed newest) {
+    members = newest;
   }
 
   /** The notices for a greeting that is sent now. */
@@ -51,9 +63,9 @@ final class CopyNotices {
     namedAtNanos.values().removeIf(at -> nowNanos - at > CHANGE_OF_SIDES_SILENCES * silenceNanos);
     List<Copy> copies = new ArrayList<>();
     for (PeerProcesses.Verdict verdict : verdicts) {
-      if (!namedAtNanos.containsKey(verdict.kept())) {
+      if (members != null && !namedAtNanos.containsKey(verdict.kept())) {
         namedAtNanos.put(verdict.ignored(), nowNanos);
-        copies.add(new Copy(verdict.ignored(), verdict.keptStore()));
+        copies.add(new Copy(verdict.ignored(), verdict.keptStore(), members));
       }
     }
     return copies;
@@ -67,7 +79,7 @@ final class CopyNotices {
   boolean greeted(PeerId from, List<Copy> copies, long nowNanos) {
     for (Copy copy : copies) {
       if (copy.process() == ownId) {
-        return received.put(from, new Received(copy.store(), nowNanos)) == null;
+        return received.put(from, new Received(copy, nowNanos)) == null;
       }
     }
     received.remove(from);
@@ -75,14 +87,18 @@ final class CopyNotices {
   }
 
   /** See {@link io.holdfast.raft.spi.Transport#ignoredAsCopyBy}. */
-  List<PeerId> ignoredBy(long store, long nowNanos) {
+  SortedMap<PeerId, Placed> ignoredBy(long store, long nowNanos) {
     if (received.isEmpty()) {
-      return List.of(); // The event loop asks in every turn.
+      return Collections.emptySortedMap(); // The event loop asks in every turn.
     }
-    return received.entrySet().stream()
-        .filter(it -> it.getValue().store() == store)
-        .filter(it -> nowNanos - it.getValue().atNanos() <= VALID_SILENCES * silenceNanos)
-        .map(Map.Entry::getKey)
-        .toList();
+    SortedMap<PeerId, Placed> peers = new TreeMap<>();
+    received.forEach(
+        (peer, it) -> {
+          if (it.notice().store() == store
+              && nowNanos - it.atNanos() <= VALID_SILENCES * silenceNanos) {
+            peers.put(peer, it.notice().members());
+          }
+        });
+    return peers;
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.server.transport;
 
+import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.CodecException;
 import io.holdfast.raft.message.FrameCodec;
@@ -114,7 +115,7 @@ final class FrameInbox {
     } else if (filter.dropsFrom(sender)) {
       link.countCut();
       return;
-    } else if (noteSender(link, source, frame.senderEpoch(), bytes, now)) {
+    } else if (noteSender(link, source, frame, bytes, now)) {
       noteMessage(link, frame.message());
     } else {
       return;
@@ -126,13 +127,18 @@ final class FrameInbox {
     }
   }
 
-  /** Returns false if the sender is an ignored copy of the peer. */
-  private boolean noteSender(PeerLink link, Address source, long epoch, int bytes, long now) {
+  /**
+   * Returns false if the sender is a copy of the peer. One that says so itself must not be followed
+   * as a peer that has moved, or it would replace an original that is only down.
+   */
+  private boolean noteSender(PeerLink link, Address source, Frame frame, int bytes, long now) {
+    long epoch = frame.senderEpoch();
     PeerProcesses.Sender sender =
         link.processes().isSteady(epoch)
             ? PeerProcesses.Sender.KNOWN
             : link.processes().sent(epoch, ((IpAddress) source).getIpAddress());
-    if (sender == PeerProcesses.Sender.IGNORED) {
+    if (sender == PeerProcesses.Sender.IGNORED
+        || (Member.isCopy(frame.sender().store()) && !link.processes().isKept(epoch))) {
       sources.remove(source); // Its open connection would hide the end of the original.
       return false;
     }

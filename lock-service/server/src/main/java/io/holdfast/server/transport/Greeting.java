@@ -1,7 +1,10 @@
 package io.holdfast.server.transport;
 
+import io.holdfast.raft.Configuration;
+import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.membership.ConfigurationHistory.Placed;
 import io.holdfast.raft.wire.WireReader;
 import io.holdfast.raft.wire.WireWriter;
 import java.net.InetAddress;
@@ -28,7 +31,8 @@ import java.util.Optional;
  * contacts   a count, then for each: peer (2), epoch (8), IP address (a length and 4 or 16 bytes)
  * ping       8  absent in earlier releases, like the following
  * store      8
- * copies     a count, then for each: process (8), store (8)
+ * copies     a count, then for each: process (8), store (8), and the configuration's term (8),
+ *            index (8) and encoding (a length and the bytes)
  * </pre>
  *
  * <p>Later releases may append fields. The digest replaces the frames' cluster fingerprint, which
@@ -51,7 +55,7 @@ record Greeting(
   private static final int CONTACT_BYTES_MIN = 15;
   private static final int HOST_BYTES_MAX = 16;
   private static final int COPIES_MAX = CONTACTS_MAX * (PeerProcesses.REMEMBERED_MAX + 1);
-  private static final int COPY_BYTES = 16;
+  private static final int COPY_BYTES_MIN = 33;
 
   /**
    * A peer that responds at a host.
@@ -69,8 +73,22 @@ record Greeting(
    *
    * @param process see {@link PeerProcesses#idOf}
    * @param store of the process at the member's stored address
+   * @param members the newest configuration of the peer
    */
-  record Copy(long process, long store) {}
+  record Copy(long process, long store, Placed members) {
+    private void write(WireWriter out) {
+      out.int64(process).int64(store).int64(members.entry().term()).int64(members.entry().index());
+      out.bytes(members.configuration().encode());
+    }
+
+    private static Copy read(WireReader in) {
+      long process = in.int64("copy");
+      long store = in.int64("copied store");
+      EntryId entry = new EntryId(in.int64("term"), in.int64("index"));
+      byte[] configuration = in.bytes("configuration", in.remaining());
+      return new Copy(process, store, new Placed(entry, Configuration.decode(configuration)));
+    }
+  }
 
   byte[] encode(String clusterId) {
     WireWriter out = new WireWriter(128).raw(new byte[DIGEST_BYTES]);
@@ -79,7 +97,7 @@ record Greeting(
       out.int16(contact.peer().value()).int64(contact.epoch()).bytes(contact.host().getAddress());
     }
     out.int64(ping).int64(store).number(copies.size());
-    copies.forEach(copy -> out.int64(copy.process()).int64(copy.store()));
+    copies.forEach(copy -> copy.write(out));
     byte[] bytes = out.toByteArray();
     System.arraycopy(digest(clusterId, bytes), 0, bytes, 0, DIGEST_BYTES);
     return bytes;
@@ -109,8 +127,8 @@ record Greeting(
       List<Copy> copies = new ArrayList<>();
       if (in.remaining() > Long.BYTES) {
         store = in.int64("store");
-        for (int left = in.count("copies", COPIES_MAX, COPY_BYTES); left > 0; left--) {
-          copies.add(new Copy(in.int64("copy"), in.int64("copied store")));
+        for (int left = in.count("copies", COPIES_MAX, COPY_BYTES_MIN); left > 0; left--) {
+          copies.add(Copy.read(in));
         }
       }
       return Optional.of(new Greeting(peer, epoch, founding, contacts, ping, store, copies));

@@ -4,6 +4,7 @@ import com.google.common.net.HostAndPort;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.Timing;
+import io.holdfast.raft.membership.ConfigurationHistory.Placed;
 import io.holdfast.raft.message.CodecException;
 import io.holdfast.raft.message.FrameCodec;
 import io.holdfast.raft.message.Message;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -323,7 +325,12 @@ public final class JGroupsTransport implements Transport {
   }
 
   @Override
-  public List<PeerId> ignoredAsCopyBy(long store) {
+  public void configured(Placed newest) {
+    notices.configured(newest);
+  }
+
+  @Override
+  public SortedMap<PeerId, Placed> ignoredAsCopyBy(long store) {
     return notices.ignoredBy(store, System.nanoTime());
   }
 

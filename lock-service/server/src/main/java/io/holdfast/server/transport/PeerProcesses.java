@@ -194,6 +194,11 @@ final class PeerProcesses {
     return epoch != 0 && seen.stream().anyMatch(it -> it.ignored && it.id == idOf(epoch));
   }
 
+  /** Whether this process was the last to greet at the stored address. */
+  synchronized boolean isKept(long epoch) {
+    return idOf(epoch) == kept;
+  }
+
   synchronized List<Verdict> verdicts() {
     return seen.stream()
         .filter(process -> process.ignored)

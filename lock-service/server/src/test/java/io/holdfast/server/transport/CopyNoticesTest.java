@@ -3,8 +3,11 @@ package io.holdfast.server.transport;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.raft.Configuration;
+import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.membership.ConfigurationHistory.Placed;
 import io.holdfast.server.transport.Greeting.Copy;
 import io.holdfast.server.transport.PeerProcesses.Verdict;
 import java.util.HexFormat;
@@ -29,7 +32,7 @@ class CopyNoticesTest {
     for (CopyNotices process : List.of(original, copy, restarted)) {
       process.greeted(ONE, notices, 0);
     }
-    assertThat(copy.ignoredBy(STORE, 0)).containsExactly(ONE);
+    assertThat(copy.ignoredBy(STORE, 0)).containsOnlyKeys(ONE);
     assertThat(original.ignoredBy(STORE, 0)).isEmpty();
     assertThat(restarted.ignoredBy(STORE, 0)).isEmpty();
   }
@@ -45,7 +48,7 @@ class CopyNoticesTest {
     assertThat(copy.greeted(ONE, issue(COPY, ORIGINAL, 0), 0)).as("news").isTrue();
     long later = SECONDS.toNanos(60);
     assertThat(copy.greeted(ONE, issue(COPY, ORIGINAL, later), later)).as("news").isFalse();
-    assertThat(copy.ignoredBy(STORE, later)).containsExactly(ONE);
+    assertThat(copy.ignoredBy(STORE, later)).containsOnlyKeys(ONE);
 
     copy.greeted(ONE, List.of(), later);
     assertThat(copy.ignoredBy(STORE, later)).isEmpty();
@@ -65,6 +68,13 @@ class CopyNoticesTest {
   }
 
   @Test
+  void aGreetingCarriesItsNotices() {
+    Greeting greeting = new Greeting(ONE, 7, 5, List.of(), 2, 11, issue(COPY, ORIGINAL, 0));
+    assertThat(greeting.copies()).hasSize(1);
+    assertThat(Greeting.decode("orders", greeting.encode("orders"))).contains(greeting);
+  }
+
+  @Test
   void aGreetingWithoutNoticesFromAnEarlierReleaseIsRead() {
     String bytes = "a106b3a734b43e51000100000000000000070000000000000005000000000000000002";
     assertThat(Greeting.decode("orders", HexFormat.of().parseHex(bytes)))
@@ -76,6 +86,9 @@ class CopyNoticesTest {
   }
 
   private static CopyNotices noticesOf(long epoch) {
-    return new CopyNotices(epoch, LinkTiming.DEFAULT);
+    CopyNotices notices = new CopyNotices(epoch, LinkTiming.DEFAULT);
+    notices.configured(
+        new Placed(new EntryId(2, 9), Configuration.ofVoters(List.of(TestPeer.member(1, 1)))));
+    return notices;
   }
 }
