@@ -29,6 +29,9 @@ final class DisksRun {
   /** A write that is lost, an election, its repetition after a split vote, and the next write. */
   private static final int FSYNCS_IN_A_ROW_MAX = 12;
 
+  /** The first slow write may look like a disk that hangs, and a vote may be split. */
+  private static final int TERMS_MAX = 3;
+
   private final SimWorld world;
   private final Stepper time;
   private final SlowDisks disks;
@@ -88,11 +91,17 @@ final class DisksRun {
       return;
     }
     check.start();
+    long termBefore = newestTerm();
     DiskTrouble trouble = new DiskTrouble(world, cluster.peers(), disks);
     trouble.begin();
     holders.add();
     long halfMillis = disks.plan().faultMillis() / 2;
     if (!awaitLeases(boundMillis) || !time.pass(halfMillis) || !awaitLeader(boundMillis)) {
+      return;
+    }
+    long terms = newestTerm() - termBefore;
+    if (terms > TERMS_MAX && disks.pattern() != SlowDisks.Pattern.SEPARATE_STALLS) {
+      world.violate("leader-kept", terms + " terms pass, although no disk is better than another");
       return;
     }
     disks.outage().ifPresent(outage -> failLeader(outage, halfMillis));
@@ -101,6 +110,10 @@ final class DisksRun {
     if (time.pass(disks.plan().client().ttlMillis())) {
       Liveness.everyPeerServes(world, time, cluster::peers);
     }
+  }
+
+  private long newestTerm() {
+    return cluster.peers().stream().mapToLong(it -> it.core().currentTerm()).max().orElseThrow();
   }
 
   private boolean awaitLeader(long millisMax) {
