@@ -8,6 +8,7 @@ import io.holdfast.chaos.clients.Relay.Direction;
 import io.holdfast.chaos.conformance.Client.Call;
 import io.holdfast.chaos.conformance.FailingCleanUp.Failure;
 import io.holdfast.chaos.conformance.Wire.Dropped;
+import io.holdfast.client.Force;
 import io.holdfast.client.JobRun.Outcome;
 import io.holdfast.client.Lease;
 import java.io.IOException;
@@ -115,7 +116,7 @@ final class CleanUpScenario {
     ObjectNode acquire = client.acquiring(NO_BOUND);
     acquire.putArray("locks").add(stage.lock()).add(other);
     Call group = client.send(acquire).granted();
-    stage.witness().forceRelease(other);
+    stage.witness().forceRelease(other, Force.ALL.now());
     group.awaitLoss("after one of its locks was force-released", "revoked");
     failing.begin();
     group.release();

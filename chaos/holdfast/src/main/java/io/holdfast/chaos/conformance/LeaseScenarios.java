@@ -13,6 +13,7 @@ import io.holdfast.chaos.clients.Relay.Direction;
 import io.holdfast.chaos.conformance.Client.Call;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.cli.http.Problem;
+import io.holdfast.client.Force;
 import io.holdfast.client.Lease;
 import java.io.IOException;
 import java.time.Duration;
@@ -213,7 +214,7 @@ final class LeaseScenarios {
     if (unheard) {
       client.wire().refuse();
     }
-    stage.witness().forceRelease(stage.lock());
+    stage.witness().forceRelease(stage.lock(), Force.ALL.now());
     client.wire().heal();
     Stage.await(() -> held.remainingMillis() == 0, "the lease stayed valid after a forced release");
     anchor.requireValid("when another lock of its session was taken");
@@ -227,7 +228,7 @@ final class LeaseScenarios {
     client.send(client.acquiring(0).put("scoped", true)).granted().release().answer();
     Call work = client.send(client.acquiring(0).put("scoped", true)).granted();
     Gate answers = client.wire().hold(Direction.TO_CLIENT);
-    stage.witness().forceRelease(stage.lock());
+    stage.witness().forceRelease(stage.lock(), Force.ALL.now());
     Call end = work.release();
     work.askRemaining().answer();
     answers.open();

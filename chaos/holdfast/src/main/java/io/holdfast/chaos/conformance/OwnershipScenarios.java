@@ -9,6 +9,7 @@ import io.holdfast.api.Limits;
 import io.holdfast.chaos.conformance.Client.Call;
 import io.holdfast.chaos.conformance.Wire.Dropped;
 import io.holdfast.cli.http.HttpApi;
+import io.holdfast.client.Force;
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -77,7 +78,7 @@ final class OwnershipScenarios {
     ObjectNode acquire = client.acquiring(NO_BOUND);
     acquire.putArray("locks").add(stage.lock()).add(other);
     Call group = client.send(acquire).granted();
-    stage.witness().forceRelease(other);
+    stage.witness().forceRelease(other, Force.ALL.now());
     group.awaitLoss("after one of its locks was force-released", "revoked");
     roundTrip(stage, client);
     anchor.requireValid("when another one was force-released");
@@ -125,7 +126,7 @@ final class OwnershipScenarios {
     client.wire().refuse();
     peer.admit(peer.token(), List.of("acquire"));
     for (Call lease : leases.subList(0, losses)) {
-      peer.witness().forceRelease(lease.lock());
+      peer.witness().forceRelease(lease.lock(), Force.ALL.now());
     }
     client.wire().heal();
     for (Call lease : leases.subList(0, losses)) {

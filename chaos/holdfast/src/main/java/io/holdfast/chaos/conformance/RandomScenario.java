@@ -4,6 +4,7 @@ import static io.holdfast.chaos.conformance.Client.NO_BOUND;
 import static io.holdfast.chaos.conformance.StrictPeer.ACQUIRE_AND_READ;
 
 import io.holdfast.chaos.conformance.Client.Call;
+import io.holdfast.client.Force;
 import io.holdfast.client.LockInfo;
 import java.io.IOException;
 import java.time.Duration;
@@ -206,7 +207,7 @@ final class RandomScenario {
     Violation.require(
         !peer.witness().reads().lock(lock).holders().isEmpty() || !peer.isLiving(session.get()),
         "the client released a hold that someone else took in its session");
-    peer.witness().forceRelease(lock);
+    peer.witness().forceRelease(lock, Force.ALL.now());
   }
 
   /** Outlasts the request timeout, or the session if its TTL is short. */

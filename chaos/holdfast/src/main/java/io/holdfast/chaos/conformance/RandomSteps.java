@@ -5,6 +5,7 @@ import static io.holdfast.chaos.conformance.Client.NO_BOUND;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.conformance.Client.Call;
 import io.holdfast.client.DistributedLock;
+import io.holdfast.client.Force;
 import io.holdfast.client.Lease;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -133,7 +134,7 @@ final class RandomSteps {
   private void forceRelease(SplittableRandom draws) throws InterruptedException {
     Optional<Call> lease = pick(ledger.leases(), draws);
     if (lease.isPresent()) {
-      peer.witness().forceRelease(lease.get().lock());
+      peer.witness().forceRelease(lease.get().lock(), Force.ALL.now());
     }
   }
 

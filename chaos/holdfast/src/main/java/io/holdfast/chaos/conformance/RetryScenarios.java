@@ -7,6 +7,7 @@ import io.holdfast.chaos.clients.Relay.Direction;
 import io.holdfast.chaos.conformance.Client.Call;
 import io.holdfast.chaos.conformance.Wire.Dropped;
 import io.holdfast.chaos.processes.ProcessCluster;
+import io.holdfast.client.Force;
 import io.holdfast.client.Lease;
 import java.io.IOException;
 import java.util.List;
@@ -96,7 +97,7 @@ final class RetryScenarios {
     Dropped grant = client.wire().drop("granted", true);
     Call acquire = client.acquire(0);
     long token = stage.dropped(grant, "token");
-    stage.witness().forceRelease(stage.lock());
+    stage.witness().forceRelease(stage.lock(), Force.ALL.now());
     client.wire().heal();
     require(
         acquire.failure().isPresent()

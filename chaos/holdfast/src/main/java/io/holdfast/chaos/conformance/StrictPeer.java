@@ -146,11 +146,11 @@ final class StrictPeer {
   }
 
   void endSession(long session) throws InterruptedException {
-    admin.call("DELETE", "/v1/sessions/" + session, null, Duration.ZERO);
+    admin.call("DELETE", "/v1/sessions/" + session + "?now=true", null, Duration.ZERO);
   }
 
   private void endSessions(String principal) throws InterruptedException {
-    admin.call("DELETE", "/v1/sessions?principal=" + principal, null, Duration.ZERO);
+    admin.call("DELETE", "/v1/sessions?now=true&principal=" + principal, null, Duration.ZERO);
   }
 
   List<SessionInfo> testedSessions() throws InterruptedException {

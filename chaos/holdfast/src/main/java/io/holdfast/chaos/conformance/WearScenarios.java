@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.api.Limits;
 import io.holdfast.chaos.conformance.Client.Call;
+import io.holdfast.client.Force;
 import io.holdfast.client.Lease;
 import io.holdfast.client.SessionInfo;
 import java.io.IOException;
@@ -176,7 +177,7 @@ final class WearScenarios {
 
   private void lose(List<Call> leases, String when) throws InterruptedException {
     for (Call lease : leases) {
-      peer.witness().forceRelease(lease.lock());
+      peer.witness().forceRelease(lease.lock(), Force.ALL.now());
     }
     client.wire().heal();
     for (Call lease : leases) {

@@ -123,11 +123,20 @@ public record ForcedReleaseWorkload() implements Workload {
           .thenCompose(read -> caller.release(next));
     }
 
-    /** Returns whether the response says that a hold was ended. */
+    /**
+     * Frees the lock at once, as an older peer does without being asked. Returns whether the
+     * response says that a hold was ended.
+     */
     private CompletableFuture<Boolean> force(String lock, String requestId) {
       ObjectNode body = JsonNodeFactory.instance.objectNode().put("requestId", requestId);
+      String path = "/v1/locks/" + lock + "/force-release";
       return administrator
-          .call("POST", "/v1/locks/" + lock + "/force-release", body)
+          .call("POST", path, body.deepCopy().put("now", true))
+          .thenCompose(
+              answer ->
+                  answer.body().path("error").asText().equals("unknown-field")
+                      ? administrator.call("POST", path, body)
+                      : CompletableFuture.completedFuture(answer))
           .handle(
               (answer, failure) -> failure == null && answer.body().path("released").asInt() == 1);
     }
