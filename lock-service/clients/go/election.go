@@ -13,6 +13,7 @@ import (
 type Holder struct {
 	Token         int64
 	Owner, Client string
+	Revoked       bool // it has ended by a forced release, and only delays the next grant
 }
 
 // LockInfo is the state of a lock.
@@ -81,7 +82,7 @@ func (c *Client) campaign(ctx context.Context, t *terms, value string) (*Lease, 
 // Leader returns the leader of an election, by a linearizable read.
 func (c *Client) Leader(ctx context.Context, name string) (Leader, error) {
 	info, err := c.Read(ctx, name)
-	if err != nil || len(info.Holders) == 0 {
+	if err != nil || len(info.Holders) == 0 || info.Holders[0].Revoked {
 		return Leader{}, err
 	}
 	return Leader{info.Holders[0].Token, info.Value}, nil

@@ -53,6 +53,17 @@ func (o observer) serve(token int64, code string) error {
 	}
 }
 
+func TestARevokedHolderDoesNotLead(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		s := newScriptWith(t, time.Second, longTTL)
+		leaders := make(chan Leader, 1)
+		go s.client.Observe(background, "a", func(leader Leader) { leaders <- leader })
+		s.expect("watch").answer(fields{"watch": 5})
+		s.expect("getLock").answer(fields{"holders": []fields{{"token": 3, "revoked": true}}})
+		equal(t, await(t, leaders), Leader{})
+	})
+}
+
 func refusedWith(t *testing.T, err error, code string) {
 	t.Helper()
 	var refusal *RefusedError

@@ -18,9 +18,10 @@ from test_service import ENDPOINTS, TIMEOUT, WithService
 import holdfast
 
 
-def force_release(name):
+def force_release(name, now=True):
     url = f"http://{ENDPOINTS.split(',')[0]}/v1/locks/{quote(name)}/force-release"
-    request = urllib.request.Request(url, b'{"now":true}', {"content-type": "application/json"})
+    body = json.dumps({"now": now}).encode()
+    request = urllib.request.Request(url, body, {"content-type": "application/json"})
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as response:
         assert json.load(response)["released"] == 1
 
@@ -299,6 +300,12 @@ class LeaderLoopTest(WithService):
     def test_a_task_campaigns_again_after_a_loss_and_stops(self):
         running = self.threads.submit(asyncio.run, self.loop.run_async(self.work_async))
         self.assert_leads_twice_and_stops(running)
+
+    def test_a_revoked_holder_does_not_lead(self):
+        with self.assertRaises(holdfast.LeaseLostError), self.client.lock(self.name):
+            force_release(self.name, now=False)
+            leader = self.client.leader(self.name)
+        self.assertIsNone(leader)
 
     def test_a_candidate_that_stops_leaves_the_queue(self):
         with self.client.lock(self.name):

@@ -19,11 +19,15 @@ REFUSED_SECONDS_MAX = 5.0
 
 @dataclass(frozen=True)
 class Holder:
-    """One hold of a lock. `owner` labels the acquire, `client` the client that made it."""
+    """One hold of a lock. `owner` labels the acquire, `client` the client that made it.
+
+    A `revoked` hold has ended by a forced release, and only delays the next grant.
+    """
 
     token: int
     owner: str
     client: str
+    revoked: bool = False
 
 
 @dataclass(frozen=True)
@@ -45,13 +49,16 @@ class Leader:
 
 async def read(link: Link, name: str) -> LockInfo:
     reply = await link.read({"op": "getLock", "lock": name})
-    holders = (Holder(it["token"], it["owner"], it.get("client", "")) for it in reply["holders"])
+    holders = (
+        Holder(it["token"], it["owner"], it.get("client", ""), it.get("revoked", False))
+        for it in reply["holders"]
+    )
     return LockInfo(tuple(holders), reply["waiting"], reply.get("value"))
 
 
 async def leader(link: Link, name: str) -> Leader | None:
     info = await read(link, name)
-    return Leader(info.holders[0].token, info.value) if info.holders else None
+    return next((Leader(it.token, info.value) for it in info.holders if not it.revoked), None)
 
 
 class Observation:

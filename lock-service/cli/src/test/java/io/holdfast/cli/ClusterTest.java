@@ -40,6 +40,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Real peer processes, killed as crashes kill them. */
@@ -184,6 +185,43 @@ public class ClusterTest {
           .isEqualTo(ExitCodes.LOCK_NOT_GRANTED);
       held.release();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRevokedLockIsFreeWhenItsCommandHasEndedAndNotBefore(boolean endsSession) throws Exception {
+    String lock = "jobs/revoked-" + endsSession;
+    Path session = folder.resolve("session-" + endsSession);
+    Path done = folder.resolve("done-" + endsSession);
+    String job =
+        "trap '' TERM; echo $HOLDFAST_SESSION >$0.new; mv $0.new $0; until [ -e $1 ]; do sleep 0.1; done";
+    CompletableFuture<Integer> running =
+        runAsync(
+            "lock",
+            lock,
+            "--ttl=10m",
+            "--grace=2m",
+            "--",
+            "sh",
+            "-c",
+            job,
+            session.toString(),
+            done.toString());
+    await("the command starts").until(() -> Files.exists(session));
+
+    StringWriter out = new StringWriter();
+    String revoke =
+        endsSession
+            ? "end-sessions " + Files.readString(session).strip()
+            : "force-release --yes " + lock;
+    assertThat(run(out, revoke.split(" "))).isEqualTo(0);
+
+    assertThat(out.toString()).contains("granted in at most 12 min", "--now");
+    assertThat(run(out, "locks", lock)).isEqualTo(0);
+    assertThat(out.toString()).contains("revoked from");
+    Files.createFile(done);
+    assertThat(running.get(60, TimeUnit.SECONDS)).isEqualTo(ExitCodes.LEASE_LOST);
+    assertThat(run("lock", lock, "--wait=20s", "--", "true")).isEqualTo(0);
   }
 
   @Test

@@ -84,6 +84,7 @@ class ConsoleTest {
         dynamicTest("an operator signs in", ConsoleTest::signIn),
         dynamicTest("names are text, whatever they hold", ConsoleTest::hostileNames),
         dynamicTest("a stuck lock among thousands is found and freed", ConsoleTest::freeStuckLock),
+        dynamicTest("a forced release revokes what was shown, once", ConsoleTest::forceByToken),
         dynamicTest("a session is ended", ConsoleTest::endSession),
         dynamicTest("a silent client is not said to be alive", ConsoleTest::silentClient),
         dynamicTest("a cached lock is not said to be in use", ConsoleTest::cachedLock),
@@ -304,6 +305,54 @@ class ConsoleTest {
     assertThat(trail).contains("stuck since noon").doesNotContain("S3cr3t");
   }
 
+  private static void forceByToken() throws Exception {
+    try (Session session = client.newSession(Duration.ofMinutes(5))) {
+      Lease first = session.lock("handed").owner("first").acquire();
+      go("#/lock/handed");
+      beginForce("handed");
+      first.release();
+      Lease second = session.lock("handed").owner("second").acquire();
+      click("dialog .danger");
+      browser.await(text("dialog") + ".includes('the holder has changed')");
+      assertThat(client.check("handed", second.token())).isTrue();
+      press("Cancel");
+
+      browser.await(text(".headline") + ".includes('(second)')");
+      beginForce("handed");
+      browser.evaluate(
+          """
+          (() => {
+            const real = window.fetch;
+            window.fetch = async (url, options) => {
+              const response = await real(url, options);
+              if (options?.method === 'POST') {
+                window.fetch = real;
+                throw new TypeError('the response was lost');
+              }
+              return response;
+            };
+            return '';
+          })()""");
+      click("dialog .danger");
+      browser.await(text("dialog") + ".includes('The outcome is unknown')");
+      click("dialog .danger");
+      browser.await(
+          text("#news") + ".includes('(second). The next waiter is granted in at most 5 min')");
+      browser.await(text(".headline") + ".startsWith('Revoked from')");
+
+      beginForce("handed");
+      click("#option");
+      click("dialog .danger");
+      browser.await(text(".headline") + ".startsWith('Free')");
+    }
+  }
+
+  private static void beginForce(String lock) throws Exception {
+    press("Force release...");
+    browser.page().fill("#reason", "a test");
+    browser.page().fill("#typed", lock);
+  }
+
   private static void enqueue(int from, int to) throws InterruptedException {
     for (int i = from; i < to; i++) {
       client.lock(STUCK).owner("settlement-" + (i + 8)).acquireAsync();
@@ -328,7 +377,7 @@ class ConsoleTest {
     browser.type(Long.toString(holder.id()));
     browser.press("Enter");
     browser.await(text("main") + ".includes('This session has ended')");
-    assertThat(client.reads().lock("reports/nightly").holders()).isEmpty();
+    assertThat(client.reads().lock("reports/nightly").holders()).allMatch(LockInfo.Holder::kept);
 
     go("#/lock/reports%2Fnightly");
     browser.await(

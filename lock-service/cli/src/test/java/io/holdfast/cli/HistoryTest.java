@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.api.Limits;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.http.AdminClient;
@@ -52,8 +53,8 @@ class HistoryTest {
         cluster.plan().clientAddresses().stream().map(it -> URI.create("http://" + it)).toList();
     http = new HttpApi(endpoints, TIMEOUT, null, Optional.empty());
     admin = new AdminClient(http);
-    await("the feature level of dated entries")
-        .until(() -> admin.cluster().reply().enabledLevel() >= 8);
+    await("the newest feature level")
+        .until(() -> admin.cluster().reply().enabledLevel() == Limits.FEATURE_LEVEL);
   }
 
   @AfterAll
@@ -75,6 +76,7 @@ class HistoryTest {
                 admin.keepAlive(slow).reply() != null
                     && admin.lock(lock).reply().holders().isEmpty());
     hold(lock, "stuck", HOUR, 0);
+    admin.forceRelease(lock, null, false, null);
     admin.forceRelease(lock, null, true, null);
     long keeper = hold(lock, "keeping", HOUR, 0);
     post(lock + "/release", "{'session':%d,'token':6,'keepMillis':1}".formatted(keeper));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
+import io.holdfast.client.Force;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Leadership;
 import io.holdfast.client.Lease;
@@ -291,7 +292,7 @@ class InMemoryContractTest {
           Lease held = mine.lock("forced").acquire();
           CompletableFuture<Object> told = new CompletableFuture<>();
           held.onLost(told::complete);
-          int taken = theirs.forceRelease("forced");
+          int taken = theirs.forceRelease("forced", Force.ALL.now()).holds();
           return taken + " " + told.get();
         });
     calls.put(
@@ -300,7 +301,7 @@ class InMemoryContractTest {
           Lease held = mine.lock("forced").acquire();
           CompletableFuture<Object> told = new CompletableFuture<>();
           held.onLost(told::complete);
-          theirs.forceRelease("forced");
+          theirs.forceRelease("forced", Force.ALL.now());
           told.get();
           held.release();
           return "released";

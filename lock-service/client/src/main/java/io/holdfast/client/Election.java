@@ -161,7 +161,7 @@ public final class Election {
   }
 
   private static Optional<Leader> leader(Reply.LockState state) {
-    if (state.holders().isEmpty()) {
+    if (state.holders().isEmpty() || state.holders().get(0).revoked()) {
       return Optional.empty();
     }
     Holder holder = state.holders().get(0);

@@ -119,6 +119,16 @@ class ForcedReleaseTest {
   }
 
   @Test
+  void aRevokedHolderDoesNotLead() throws Exception {
+    holder.lock("x").acquire();
+    assertThat(rival.election("x").leader()).isPresent();
+
+    rival.forceRelease("x");
+
+    assertThat(rival.election("x").leader()).isEmpty();
+  }
+
+  @Test
   void aKeptLockIsFreeAtOnce() throws Exception {
     holder.lock("x").acquire().release(Duration.ofHours(1));
 

@@ -91,7 +91,8 @@ public final class FakePeer implements PeerPort, AutoCloseable {
           250,
           "job",
           true,
-          900);
+          900,
+          true);
 
   private static final Waiter WAITER =
       new Waiter(8, "main", AcquireMode.semaphore(5, 2), 61, 700, "job");
@@ -313,7 +314,8 @@ public final class FakePeer implements PeerPort, AutoCloseable {
               41,
               List.of(new LostHold("a", 3, Event.Revocation.FORCED)),
               1);
-      case CLOSE_SESSION -> new Reply.SessionClosed(((Request.CloseSession) request).session());
+      case CLOSE_SESSION ->
+          new Reply.SessionClosed(((Request.CloseSession) request).session(), 10_000L);
       case ATTACH -> new Reply.Attached(((Request.Attach) request).session(), null);
       case ACQUIRE ->
           new Reply.Granted(
@@ -368,7 +370,7 @@ public final class FakePeer implements PeerPort, AutoCloseable {
               "storage failed",
               8);
       case FORCE_RELEASE ->
-          new Reply.ForceReleased(((Request.ForceRelease) request).lock(), 1, true);
+          new Reply.ForceReleased(((Request.ForceRelease) request).lock(), 1, true, 10_000L);
       case RESIZE ->
           new Reply.Resized(
               ((Request.Resize) request).lock(), ((Request.Resize) request).limit(), 3, 1, true);

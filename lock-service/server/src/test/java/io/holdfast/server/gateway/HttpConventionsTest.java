@@ -129,4 +129,11 @@ class HttpConventionsTest {
           .isBetween(before, Instant.now());
     }
   }
+
+  @Test
+  void aForcedReleaseWithoutADelaySaysSo() throws Exception {
+    harness.peer.answer(request -> new Reply.ForceReleased("a", 1, false, null));
+    assertThat(harness.post("/v1/locks/a/force-release", "").body())
+        .contains("freed at once", "feature level 11");
+  }
 }

@@ -47,6 +47,9 @@ class OpenApiTest {
           Map.entry("keepMillis", "5000"),
           Map.entry("outcome", "\"given-back\""),
           Map.entry("exitCode", "1"),
+          Map.entry("workEnded", "true"),
+          Map.entry("maxHold", "true"),
+          Map.entry("now", "true"),
           Map.entry("prefix", "\"a/\""),
           Map.entry("after", "\"a/b\""),
           Map.entry("period", "\"2026-06-02T01:00:00Z\""),
@@ -278,7 +281,7 @@ class OpenApiTest {
     JsonNode schema = schema(schemaName);
     Set<String> documented = new TreeSet<>(names(schema.path("properties")));
     documented.remove("renewedMillis"); // Only after a wait: see WaitingTest.
-    documented.remove("hint"); // Only on an empty page: see HttpConventionsTest.
+    documented.remove("hint"); // Only in special cases: see HttpConventionsTest.
     assertThat(names(value)).as(schemaName).isEqualTo(documented);
     schema.path("required").forEach(name -> assertThat(documented).contains(name.asText()));
     for (String name : documented) {
