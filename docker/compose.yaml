@@ -21,7 +21,8 @@ x-environment: &environment
   HOLDFAST_CLUSTER_ID: ${RESTORED_CLUSTER:-compose}
   HOLDFAST_DATA_DIR: /data/${RESTORED_CLUSTER:-}
   HOLDFAST_CLUSTER_PEERS: 1=peer-1:7800:7070,2=peer-2:7800:7070,3=peer-3:7800:7070
-  # These two are passed on from the shell or docker/.env, if they are set there.
+  # These three are passed on from the shell or docker/.env, if they are set there.
+  HOLDFAST_CLUSTER_JOIN:
   HOLDFAST_DATA_HEAL:
   HOLDFAST_SESSION_TTL_MAX_MILLIS:
   # An existing cluster keeps its maximum TTL. An image that does not know these variables ignores them.
@@ -29,7 +30,8 @@ x-environment: &environment
   DEFAULT_HOLDFAST_DATA_HEAL: "true"
   HOLDFAST_JAVA_OPTS: -Xmx256m
   HOLDFAST_PEER_TRUST_NETWORK: "true" # Only these containers are on the network of this file.
-  HOLDFAST_AUTH_ENABLED: "false" # The client ports are published on loopback only.
+  # The client ports are published on loopback only. As a default, this cannot turn off authentication that you set up.
+  DEFAULT_HOLDFAST_AUTH_ENABLED: "false"
 services:
   peer-1:
     <<: *peer

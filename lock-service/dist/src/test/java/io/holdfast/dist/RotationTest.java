@@ -159,8 +159,9 @@ class RotationTest {
             .replace("/var/lib/holdfast", etc(id).resolve("data").toString());
     String[] password = Files.readString(made.resolve("environment")).strip().split("=", 2);
     Path file = Files.writeString(etc(id).resolve("holdfast.properties"), settings);
+    List<String> flags = id <= 2 ? List.of("cluster.auto-init=true") : List.of();
     ConfigSources sources =
-        new ConfigSources(Optional.of(file), Map.of(password[0], password[1]), id <= 2 ? List.of("cluster.auto-init=true") : List.of());
+        new ConfigSources(Optional.of(file), Map.of(password[0], password[1]), flags);
     peers.put(id, HoldfastServer.start(Config.load(sources)));
   }
 

@@ -36,7 +36,8 @@ class StatefulSetTest {
     try (LocalStatefulSet set = new LocalStatefulSet(folder)) {
       set.scale(3);
       long session = set.call("/v1/sessions", "ttlMillis", 600_000).path("session").asLong();
-      long token = set.call("/v1/locks/held/acquire", "session", session).required("token").asLong();
+      long token =
+          set.call("/v1/locks/held/acquire", "session", session).required("token").asLong();
       assertThat(set.voters(3)).containsExactly(1, 2, 3);
 
       set.scale(5);
