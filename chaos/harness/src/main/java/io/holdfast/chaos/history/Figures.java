@@ -45,10 +45,19 @@ public final class Figures {
    * every success.
    */
   public static long[] trafficMillis(History history) {
+    return trafficMillis(history, Long.MAX_VALUE);
+  }
+
+  /** The same for the calls that took at most this long. */
+  public static long[] trafficMillis(History history, long tookMillisMax) {
     boolean usesLocks = history.functions().stream().anyMatch(Recorder::isGrant);
     return IntStream.range(0, history.size())
         .filter(id -> history.outcome(id) == Outcome.OK)
         .filter(id -> !usesLocks || isUncachedGrant(history, id))
+        .filter(
+            id ->
+                (history.returnedNanos(id) - history.invokedNanos(id)) / NANOS_PER_MILLI
+                    <= tookMillisMax)
         .mapToLong(id -> history.returnedNanos(id) / NANOS_PER_MILLI)
         .sorted()
         .toArray();

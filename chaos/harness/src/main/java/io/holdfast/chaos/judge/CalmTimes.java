@@ -1,6 +1,8 @@
 package io.holdfast.chaos.judge;
 
+import io.holdfast.chaos.history.Figures;
 import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.checker.history.History;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,17 +19,16 @@ final class CalmTimes {
   private CalmTimes() {}
 
   /**
-   * The calm times in order. Each begins and ends with a grant.
-   *
-   * @param grantsMillis ascending
+   * The calm times in order. Each begins and ends with a prompt grant, because an overloaded
+   * service keeps completing slow ones while it refuses the requests that time out.
    */
-  static List<Span> of(RunRecord run, long[] grantsMillis) {
+  static List<Span> of(RunRecord run, History history) {
     List<Span> upsets = upsets(run);
     List<Span> calm = new ArrayList<>();
     int next = 0;
     long upsetUntil = -1;
     boolean interrupted = true;
-    for (long grant : grantsMillis) {
+    for (long grant : Figures.trafficMillis(history, GAP_MILLIS_MAX)) {
       for (; next < upsets.size() && upsets.get(next).fromMillis() <= grant; next++) {
         upsetUntil = Math.max(upsetUntil, upsets.get(next).toMillis());
         interrupted = true;

@@ -2,7 +2,6 @@ package io.holdfast.chaos.judge;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.Expiry;
-import io.holdfast.chaos.history.Figures;
 import io.holdfast.chaos.history.LockMark;
 import io.holdfast.chaos.judge.Vacancy.Request;
 import io.holdfast.chaos.report.RunRecord;
@@ -89,7 +88,7 @@ final class StuckLocks {
 
   /** Empty if it covers no workload, or if the run's own findings name all the stuck locks. */
   Optional<Judged> verdict(RunRecord run, List<Workload> workloads) {
-    List<Span> calm = CalmTimes.of(run, Figures.trafficMillis(history));
+    List<Span> calm = CalmTimes.of(run, history);
     List<Locks> all =
         workloads.stream().filter(Workload::recordsEveryHold).map(this::locksOf).toList();
     OptionalLong lateness =

@@ -6,6 +6,8 @@ import io.holdfast.chaos.history.OpenOperation;
 import io.holdfast.chaos.history.Value;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +53,24 @@ class SlowGrantTest extends WrittenRun {
     grants(50_000, 60_000);
 
     assertThat(verdictAfter(slow)).isEqualTo(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, invalid", "7, valid"})
+  void aRefusalShowsNothingWhileEveryGrantIsSlow(int tookSeconds, String verdict)
+      throws IOException {
+    grants(0, 3_000);
+    Deque<OpenOperation> pending = new ArrayDeque<>();
+    for (int second = 3; second < 60; second++) {
+      millis.set(second * 1_000L);
+      pending.add(recorder.invoke(100 + second, "acquire", LOCK + second, null));
+      if (pending.size() > tookSeconds) {
+        pending.remove().ok(Value.lease(1, 3_000));
+      }
+      ask(3).fail("NotInTime");
+    }
+
+    assertThat(verdictAfter(ask(3))).isEqualTo(verdict);
   }
 
   @Test
