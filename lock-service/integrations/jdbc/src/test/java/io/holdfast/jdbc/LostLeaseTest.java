@@ -3,6 +3,7 @@ package io.holdfast.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.Force;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.testing.InMemoryHoldfast;
@@ -57,7 +58,7 @@ class LostLeaseTest {
   @Test
   void aFenceShutsOutTheFormerHolderBeforeTheNextOneWrites() throws Exception {
     Lease lost = paused.lock("accounts/7").acquire();
-    next.forceRelease("accounts/7");
+    next.forceRelease("accounts/7", Force.ALL.now());
     Lease current = next.lock("accounts/7").acquire();
 
     transaction.executeWithoutResult(

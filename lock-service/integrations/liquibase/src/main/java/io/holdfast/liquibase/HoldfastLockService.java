@@ -1,5 +1,6 @@
 package io.holdfast.liquibase;
 
+import io.holdfast.client.Force;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Lease;
@@ -252,7 +253,15 @@ public final class HoldfastLockService implements LockService {
   public void forceReleaseLock() throws LockException {
     try (Access access = Access.open()) {
       for (String name : ChangelogLockNames.of(database())) {
-        ask(access, "force-release", it -> it.forceRelease(name));
+        Duration delay =
+            ask(access, "force-release", it -> it.forceRelease(name, Force.ALL)).delay();
+        if (!delay.isZero()) {
+          Scope.getCurrentScope()
+              .getUI()
+              .sendMessage(
+                  "The lock '%s' is free in at most %d s. If its migration has stopped, 'holdfast force-release --now' frees it at once"
+                      .formatted(name, delay.plusMillis(999).toSeconds()));
+        }
       }
     }
     releaseLock();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
+import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.LockInfo;
 import io.holdfast.testing.InMemoryHoldfast;
 import java.sql.Connection;
@@ -143,11 +144,13 @@ class HoldfastLockServiceTest {
   @Test
   void listLocksAndReleaseLocksWork() throws Exception {
     try (Liquibase liquibase = Deployment.liquibase()) {
-      other.lock(LOCK).owner("billing on host-7").acquire();
+      Lease lease = other.lock(LOCK).owner("billing on host-7").acquire();
       assertThat(liquibase.listLocks())
           .singleElement()
           .satisfies(lock -> assertThat(lock.getLockedBy()).isEqualTo("billing on host-7"));
       liquibase.forceReleaseLocks();
+      assertThat(lock().holders()).as("during the delay").hasSize(1);
+      assertThatThrownBy(() -> lease.finish(Duration.ZERO)).isInstanceOf(LeaseLostException.class);
       assertThat(lock().holders()).isEmpty();
     }
   }

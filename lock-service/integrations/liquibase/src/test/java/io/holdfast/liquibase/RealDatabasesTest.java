@@ -3,6 +3,7 @@ package io.holdfast.liquibase;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.cluster.Ports;
+import io.holdfast.client.Force;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.fixtures.MariaServer;
@@ -82,7 +83,7 @@ class RealDatabasesTest {
         assertThat(orphan).isNotDone();
       }
 
-      client.forceRelease("liquibase/postgres/public");
+      client.forceRelease("liquibase/postgres/public", Force.ALL.now());
       assertThat(orphan.handle((result, cut) -> cut).get()).as("connection is cut").isNotNull();
       assertThat(next.acquireLock()).as("while the statement runs").isFalse();
       assertThat(client.reads().lock("liquibase/postgres/public").holders()).isEmpty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.CurrentLease;
+import io.holdfast.client.Force;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
@@ -333,7 +334,11 @@ class AnnotationContractTest {
       }
       case LOST_LOCK, LOST_LEADERSHIP -> {
         lost = true;
-        rival.forceRelease(end == End.LOST_LOCK ? "lock" : "election");
+        if (end == End.LOST_LOCK) {
+          rival.forceRelease("lock");
+        } else {
+          rival.forceRelease("election", Force.ALL.now());
+        }
         if (returns == Returns.VALUE) {
           await(() -> !leases.stream().allMatch(Lease::isValid));
           gate.complete("done");
@@ -341,6 +346,10 @@ class AnnotationContractTest {
         assertThatThrownBy(result::get).cause().isInstanceOf(LeaseLostException.class);
         if (reactive) {
           cancelled.get();
+        }
+        if (end == End.LOST_LOCK && returns != Returns.VALUE) {
+          assertThat(rival.lock("lock").tryAcquire()).as("cancelled work may still run").isEmpty();
+          rival.forceRelease("lock", Force.ALL.now());
         }
         gate.complete("done");
         // A method that returns a future has committed its own transaction by then.

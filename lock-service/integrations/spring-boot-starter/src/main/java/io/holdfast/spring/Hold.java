@@ -57,6 +57,9 @@ final class Hold {
 
   private volatile boolean mayGiveBack;
 
+  /** A loss has cancelled its future or subscription. The work behind that may still run. */
+  private volatile boolean mayOutlastRelease;
+
   private boolean watched;
   private int users = 1;
 
@@ -247,6 +250,7 @@ final class Hold {
             .thenAccept(
                 reason -> {
                   if (reason != LossReason.CLOSED) {
+                    mayOutlastRelease = true;
                     listener.run();
                   }
                 });
@@ -322,7 +326,7 @@ final class Hold {
     if (!leaveAsLastOrValid()) {
       return;
     }
-    if (parts.size() == 1) {
+    if (parts.size() == 1 && !mayOutlastRelease) {
       Part part = parts.get(0);
       try {
         if (!part.endsPeriod) {
@@ -427,7 +431,9 @@ final class Hold {
 
   private CompletableFuture<?> release(Part part) {
     if (!part.endsPeriod) {
-      return part.lease.finishAsync(keepFor(part));
+      return mayOutlastRelease && !part.lease.isValid()
+          ? leaveLost(part.lease)
+          : part.lease.finishAsync(keepFor(part));
     }
     if (recordsSuccess(part)) {
       return failedIfCutShort(part).succeedAsync();
@@ -441,6 +447,11 @@ final class Hold {
               }
               return true;
             });
+  }
+
+  /** Unlike {@link Lease#finish}, it leaves the delay of a forced release in place. */
+  private static CompletableFuture<?> leaveLost(Lease lease) {
+    return lease.releaseAsync().handle((done, failure) -> true).thenRun(lease::requireValid);
   }
 
   private static void notReleased(Lease lease, RuntimeException failure) {
