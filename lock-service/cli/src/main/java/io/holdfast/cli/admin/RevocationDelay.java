@@ -11,8 +11,8 @@ final class RevocationDelay {
   @Option(
       names = "--now",
       description =
-          "Free the locks at once, and end an earlier delay. Only safe if the holder's work has"
-              + " stopped, or its resource checks the fencing token.")
+          "Free the locks at once, and end an earlier delay of the named lock or session. Only safe"
+              + " if the holder's work has stopped, or its resource checks the fencing token.")
   private boolean now;
 
   boolean isSkipped() {
@@ -31,7 +31,7 @@ final class RevocationDelay {
     } else if (delayMillis > 0) {
       out.printf(
           "the next waiter is granted in at most %s, or when the holder reports that its work has"
-              + " ended; if it has stopped, --now frees the lock at once%n",
+              + " ended; if it has stopped, 'holdfast force-release LOCK --now' frees the lock%n",
           Durations.exact(delayMillis));
     }
   }

@@ -317,7 +317,6 @@ final class JobAttempt {
     }
     if (isTakenAway(reason)) {
       takenAway = true;
-      deadlines.lift();
     }
     if (working && !lost.getAndSet(true)) {
       output.say("the lease on " + lease.lock() + " is lost (" + reason + "); ending the command");

@@ -39,8 +39,6 @@ final class JobDeadlines {
   /** The latest known end of the lease, by {@link System#nanoTime}. Guarded by this. */
   private long sigkillNanos = System.nanoTime();
 
-  private volatile boolean lifted;
-
   /**
    * @param sessionTtl as the service has granted it
    * @param sessionGrace the part of it that is a grace
@@ -59,11 +57,6 @@ final class JobDeadlines {
     return Duration.ofMillis(Math.min(millis + margin, Limits.TTL_MILLIS_MAX));
   }
 
-  /** The lock has been taken away, so nothing is gained by cutting the grace short. */
-  void lift() {
-    lifted = true;
-  }
-
   /** Negative once it has passed. */
   Duration untilSigterm() {
     return untilSigkill().minus(grace);
@@ -75,7 +68,7 @@ final class JobDeadlines {
    */
   synchronized Duration untilSigkill() {
     long nowNanos = System.nanoTime();
-    Duration left = lifted ? ttl.plus(grace) : remaining.get();
+    Duration left = remaining.get();
     if (!left.isZero()) {
       sigkillNanos = nowNanos + left.toNanos();
     }

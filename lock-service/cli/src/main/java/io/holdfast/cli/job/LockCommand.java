@@ -50,8 +50,8 @@ import picocli.CommandLine.Spec;
           + " and dies of that signal, so that a calling script stops too.",
       "",
       "If the lease is lost, the command and its descendants receive SIGTERM, then SIGKILL after"
-          + " --grace. The session lasts for --ttl plus --grace, so the job of a host that is cut off"
-          + " is dead before its lock can move. On Linux that also holds if 'holdfast lock' is"
+          + " --grace. The session lasts for --ttl plus --grace, so after a forced release, or on a host"
+          + " that is cut off, the job is dead before its lock can move. On Linux that also holds if 'holdfast lock' is"
           + " suspended or killed. In these cases a --grace of forever counts as 10s, and the"
           + " cluster's maximum TTL can shorten it. If the whole machine is suspended, the job is"
           + " terminated just after it resumes; until then only the fencing token protects the"

@@ -126,17 +126,17 @@ class SilentWrapperTest {
   }
 
   @Test
-  void aForcedReleaseLeavesAnUnlimitedGraceUnlimited() throws Exception {
+  void afterAForcedReleaseEvenAnUnlimitedGraceEndsBeforeTheNextGrant() throws Exception {
     start("lock --grace=forever");
     peer.rival().forceRelease(lock);
     wrapper.awaitOutput("got TERM");
 
-    // Lasts longer than the session would: 3 s, and a grace that counts as 10 s.
-    await("a living job").during(Duration.ofSeconds(15)).until(this::jobRuns);
+    await("a living job").during(Duration.ofSeconds(5)).until(this::jobRuns);
 
-    Files.createFile(folder.resolve("go"));
+    peer.rival().lock(lock).acquire(Duration.ofMinutes(1));
+    assertThat(jobRuns()).isFalse();
     assertThat(wrapper.awaitExit()).isEqualTo(ExitCodes.LEASE_LOST);
-    assertThat(wrapper.output()).contains("cleaned up");
+    assertThat(wrapper.output()).doesNotContain("cleaned up");
   }
 
   private void start(String command) throws IOException {

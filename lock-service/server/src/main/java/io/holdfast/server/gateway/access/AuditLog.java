@@ -63,6 +63,8 @@ public final class AuditLog {
         line(actor, reply instanceof Reply.MemberList list ? list.index() : index);
     if (request instanceof Request.ForceRelease force) {
       line = line.addKeyValue("lock", force.lock());
+      line = force.token() == 0 ? line : line.addKeyValue("token", force.token());
+      line = force.now() ? line.addKeyValue("now", true) : line;
     } else if (request instanceof Request.Forget forget) {
       line = line.addKeyValue("lock", forget.lock());
     } else if (request instanceof Request.ResetJob reset) {
@@ -75,6 +77,7 @@ public final class AuditLog {
       line = line.addKeyValue("lock", resize.lock()).addKeyValue("limit", resize.limit());
     } else if (request instanceof Request.CloseSession close) {
       line = line.addKeyValue("session", close.session());
+      line = close.now() ? line.addKeyValue("now", true) : line;
     } else {
       line = line.addKeyValue("request", request);
     }
