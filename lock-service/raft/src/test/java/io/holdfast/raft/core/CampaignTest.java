@@ -16,7 +16,9 @@ import io.holdfast.raft.message.Message.VoteRequest;
 import io.holdfast.raft.message.Sender;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -69,7 +71,8 @@ class CampaignTest {
     CoreBench bench = empty(3);
     RaftCore core = candidate(bench);
     bench.durable(1);
-    core.ignoredAsCopyBy(List.of(CoreBench.id(2), CoreBench.id(3)));
+    var theirs = core.configurationAt(Long.MAX_VALUE);
+    core.ignoredAsCopyBy(new TreeMap<>(Map.of(CoreBench.id(2), theirs, CoreBench.id(3), theirs)));
     bench.step(2, 1, new VoteReply(1, true));
     assertThat(core.role()).isEqualTo(Role.FOLLOWER);
   }
