@@ -9,6 +9,7 @@ import io.holdfast.checker.model.Functions;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /** Refuses a file whose verdict would depend on something that it does not state. */
 final class Omissions {
@@ -75,9 +76,14 @@ final class Omissions {
 
   /** The length of a lease is compared with the times, so their unit decides the verdict. */
   static void demandTimeUnit(Recording recording, ReadOptions options) {
-    if (recording.groupedTimesLine > 0) {
+    TimeUnit unit =
+        recording.namesTimeUnit
+            ? recording.timeUnit
+            : options.timeUnit().orElse(recording.timeUnit);
+    // Whole seconds are too coarse for a history, so their three digits are milliseconds.
+    if (recording.groupedTimesLine > 0 && unit != TimeUnit.SECONDS) {
       throw new HistoryException(
-          "every dot in a time may separate thousands, and leases depend on the times; expected whole numbers, or four decimals as in 1.2500",
+          "every dot in a time may separate thousands, and leases depend on the times; expected whole numbers, four decimals as in 1.2500, or seconds with --time-unit s",
           recording.groupedTimesLine);
     }
     if (recording.records && !recording.namesTimeUnit && options.timeUnit().isEmpty()) {
