@@ -163,7 +163,9 @@ public enum ClientFault {
         () -> {
           for (long waited = 0; network.stopped() == before; waited += LOOK_MILLIS) {
             if (waited > TRAFFIC_MILLIS_MAX) {
-              throw new NemesisException("no traffic of " + host + " was blocked by the partition");
+              throw new NemesisException(
+                  "no traffic of %s was blocked by the partition; the driver must connect to client.endpoints, and to no other address"
+                      .formatted(host));
             }
             Thread.sleep(LOOK_MILLIS);
           }

@@ -176,7 +176,7 @@ final class HostCluster implements ClusterUnderTest {
 
   @Override
   public void pause(int peer) throws IOException, InterruptedException {
-    service(peer).pause();
+    service(peer).pause(inventory.readyNeedsAnswer());
   }
 
   @Override

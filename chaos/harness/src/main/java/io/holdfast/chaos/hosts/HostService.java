@@ -79,6 +79,9 @@ final class HostService {
   /** Whether the peer has been ready since the harness last started it. */
   private volatile boolean wasReady;
 
+  /** Whether a pause has kept the peer from answering, so that {@code find} has the server. */
+  private volatile boolean wasSilenced;
+
   private final AtomicBoolean startWorks;
 
   /**
@@ -329,8 +332,19 @@ final class HostService {
     await(EnumSet.of(Condition.DOWN), "the command 'stop'", "");
   }
 
-  void pause() throws IOException, InterruptedException {
-    paused = strike("the pause", Scripts.pause(server().identities()), Condition.PAUSED);
+  /** Only the first pause is probed, because the probe's timeout lengthens it. */
+  void pause(boolean readyNeedsAnswer) throws IOException, InterruptedException {
+    Server server = server();
+    Guard guard = strike("the pause", Scripts.pause(server.identities()), Condition.PAUSED);
+    if (readyNeedsAnswer && !wasSilenced && isReady.getAsBoolean()) {
+      IOException wrong =
+          wrongFind("matched " + server.main() + ", but the peer still answers during its pause");
+      guard.abandon(wrong);
+      look();
+      throw wrong;
+    }
+    wasSilenced = true;
+    paused = guard;
   }
 
   private Guard strike(String what, Scripts.Fault fault, Condition leaves)

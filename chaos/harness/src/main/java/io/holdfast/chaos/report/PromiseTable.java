@@ -88,7 +88,10 @@ public final class PromiseTable {
 
   private static String under(String result, List<Cell> cells) {
     List<String> faults =
-        cells.stream().filter(it -> it.result().equals(result)).map(Cell::fault).toList();
+        cells.stream()
+            .filter(it -> it.result().equals(result))
+            .map(it -> it.fault().equals(Cell.NO_FAULT) ? "outside faults" : it.fault())
+            .toList();
     if (faults.isEmpty()) {
       return "";
     }

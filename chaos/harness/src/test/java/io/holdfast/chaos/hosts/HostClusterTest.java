@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpServer;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Exit;
@@ -19,6 +20,7 @@ import io.holdfast.chaos.nemesis.Readiness;
 import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.nemesis.Scope;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -380,6 +382,31 @@ class HostClusterTest {
           .isThrownBy(() -> mark(cluster))
           .withMessageContaining("exited with 7");
       assertThat(files("mark")).isEmpty();
+    }
+  }
+
+  @Test
+  void pauseOfAnotherProcessThanTheOneThatAnswersFails() throws Exception {
+    startServers();
+    HttpServer real = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    real.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, -1);
+          exchange.close();
+        });
+    real.start();
+    descriptor.put("port", real.getAddress().getPort()).putObject("ready").put("http", "/");
+    descriptor.withArray("hosts").remove(1);
+    try (ClusterUnderTest cluster = testbed("pause").create(1, folder, List.of())) {
+      cluster.startAll(PATIENCE);
+
+      assertThatIOException()
+          .isThrownBy(() -> cluster.pause(1))
+          .withMessageContainingAll("the command 'find'", "still answers during its pause");
+      assertThat(state()).isNotEqualTo("T");
+    } finally {
+      real.stop(0);
     }
   }
 
