@@ -108,26 +108,34 @@ abstract class Episode {
     } catch (RuntimeException e) {
       error = e.toString();
     } finally {
-      beforeHealing();
-      try {
-        heal(injection, window);
-        if (error != null && isRepeated()) {
-          error = unlessServerEnded(error, reservation);
-        }
-        if (error != null) {
-          haltUnlessRecovered(reservation.targets());
-        }
-        if (unhealedWhy != null && !hasLostPeer) {
-          window.close();
-        }
-      } catch (InterruptedException stopped) {
-        error = error == null ? "the run stopped while it was being healed" : error;
-        throw stopped;
-      } finally {
-        // A fault that is missing from the record would excuse nothing.
-        stopMillis = nowMillis();
-        afterHealing(injection == null ? voidWhy : injection.harmlessWhy().orElse(voidWhy));
+      end(injection, window, reservation);
+    }
+  }
+
+  private void end(
+      Nemesis.@Nullable Injection injection,
+      ServerExits.Window window,
+      Reservations.Reservation reservation)
+      throws InterruptedException {
+    beforeHealing();
+    try {
+      heal(injection, window);
+      if (error != null && isRepeated()) {
+        error = unlessServerEnded(error, reservation);
       }
+      if (error != null) {
+        haltUnlessRecovered(reservation.targets());
+      }
+      if (unhealedWhy != null && !hasLostPeer) {
+        window.close();
+      }
+    } catch (InterruptedException stopped) {
+      error = error == null ? "the run stopped while it was being healed" : error;
+      throw stopped;
+    } finally {
+      // A fault that is missing from the record would excuse nothing.
+      stopMillis = nowMillis();
+      afterHealing(injection == null ? voidWhy : injection.harmlessWhy().orElse(voidWhy));
     }
   }
 

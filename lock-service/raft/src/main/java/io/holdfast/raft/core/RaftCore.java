@@ -19,10 +19,10 @@ import io.holdfast.raft.tracker.PeerTracker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SortedMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -171,7 +171,7 @@ public final class RaftCore {
    * a majority of the voters, it gives that identity up: their verdict ends with their processes.
    * Its own configuration may be outdated, so a majority in a newer one of theirs counts too.
    */
-  public void ignoredAsCopyBy(SortedMap<PeerId, ConfigurationHistory.Placed> peers) {
+  public void ignoredAsCopyBy(NavigableMap<PeerId, ConfigurationHistory.Placed> peers) {
     if (peers.isEmpty() || degradedReason != null) {
       return;
     }

@@ -8,7 +8,7 @@ import io.holdfast.raft.message.Sender;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 
 /**
  * Carries messages between peers, as datagrams: a message may be lost, doubled, delayed or
@@ -71,8 +71,8 @@ public interface Transport extends AutoCloseable {
    * store at the member's address; each with its configuration. No peer may be reported to both
    * processes at the same time. Called in every turn.
    */
-  default SortedMap<PeerId, Placed> ignoredAsCopyBy(long store) {
-    return Collections.emptySortedMap();
+  default NavigableMap<PeerId, Placed> ignoredAsCopyBy(long store) {
+    return Collections.emptyNavigableMap();
   }
 
   /** For display; no decision depends on it. */

@@ -17,8 +17,8 @@ import io.holdfast.raft.message.Message.Heartbeat;
 import io.holdfast.raft.spi.LogStorage;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,8 +140,8 @@ class CopiedStoreTest {
     return Objects.requireNonNull(last.hardState());
   }
 
-  private static SortedMap<PeerId, Placed> peers(String ids, Placed theirs) {
-    SortedMap<PeerId, Placed> peers = new TreeMap<>();
+  private static NavigableMap<PeerId, Placed> peers(String ids, Placed theirs) {
+    NavigableMap<PeerId, Placed> peers = new TreeMap<>();
     Arrays.stream(ids.split(" ")).forEach(it -> peers.put(id(Integer.parseInt(it)), theirs));
     return peers;
   }

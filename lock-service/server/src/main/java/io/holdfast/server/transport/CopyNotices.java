@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -87,11 +87,11 @@ final class CopyNotices {
   }
 
   /** See {@link io.holdfast.raft.spi.Transport#ignoredAsCopyBy}. */
-  SortedMap<PeerId, Placed> ignoredBy(long store, long nowNanos) {
+  NavigableMap<PeerId, Placed> ignoredBy(long store, long nowNanos) {
     if (received.isEmpty()) {
-      return Collections.emptySortedMap(); // The event loop asks in every turn.
+      return Collections.emptyNavigableMap(); // The event loop asks in every turn.
     }
-    SortedMap<PeerId, Placed> peers = new TreeMap<>();
+    NavigableMap<PeerId, Placed> peers = new TreeMap<>();
     received.forEach(
         (peer, it) -> {
           if (it.notice().store() == store

@@ -19,8 +19,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -330,7 +330,7 @@ public final class JGroupsTransport implements Transport {
   }
 
   @Override
-  public SortedMap<PeerId, Placed> ignoredAsCopyBy(long store) {
+  public NavigableMap<PeerId, Placed> ignoredAsCopyBy(long store) {
     return notices.ignoredBy(store, System.nanoTime());
   }
 
