@@ -207,7 +207,7 @@ final class Reconfiguration {
     return state.now() - tracker.lastHeardNanos() < state.timing.electionTimeoutMaxNanos();
   }
 
-  /** Counts voters that answer and hold entries. */
+  /** Counts voters that answer and hold entries. A copy changes its store once it is promoted. */
   private @Nullable String whyNotReachable(
       Configuration configuration, SortedMap<PeerId, PeerTracker> trackers) {
     SortedSet<PeerId> voters = configuration.voters();
@@ -219,6 +219,7 @@ final class Reconfiguration {
               ? voter.equals(state.self)
               : isHeard(tracker)
                   && configuration.names(voter, tracker.store())
+                  && !Member.isCopy(tracker.store())
                   && tracker.matchIndex() > 0;
       if (!counts) {
         silent.add(voter);

@@ -120,6 +120,25 @@ class CopiedStoreTest {
   }
 
   @Test
+  void aCopyIsNotPromotedWhereTheMajorityWouldNeedIt() {
+    CoreBench two = CoreBench.ofFresh(2);
+    two.elect(1);
+    RaftCore leader = two.core(1);
+    leader.proposeMembership(MembershipChange.demote(id(2)));
+    two.collect(1);
+    two.settle();
+    two.add(2, new HardState(1, null, Member.UNKNOWN_STORE - 7), List.of());
+    for (int heartbeat = 0; heartbeat < 10; heartbeat++) {
+      two.tick(1, 50);
+      two.settle();
+    }
+
+    assertThat(leader.proposeMembership(MembershipChange.promote(id(2))))
+        .isInstanceOfSatisfying(
+            Proposed.Refused.class, it -> assertThat(it.reason()).startsWith("no majority"));
+  }
+
+  @Test
   void aCopyStaysOneWhileALeaderSendsToItWithoutAdmittingIt() {
     bench.elect(3);
     ignore();
