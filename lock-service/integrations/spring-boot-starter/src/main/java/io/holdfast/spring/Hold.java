@@ -57,7 +57,9 @@ final class Hold {
 
   private volatile boolean mayGiveBack;
 
-  /** A loss has cancelled its future or subscription. The work behind that may still run. */
+  /**
+   * A loss or a close has cancelled its future or subscription. The work behind that may still run.
+   */
   private volatile boolean mayOutlastRelease;
 
   private boolean watched;
@@ -91,8 +93,13 @@ final class Hold {
     return !part.lease.isValid() && !part.lease.isReleased();
   }
 
-  boolean isCutShort() {
-    return parts.stream().anyMatch(Hold::isCutShort);
+  /** Whether a publisher must be cancelled now. */
+  boolean cancelsIfCutShort() {
+    boolean isCutShort = parts.stream().anyMatch(Hold::isCutShort);
+    if (isCutShort) {
+      mayOutlastRelease = true;
+    }
+    return isCutShort;
   }
 
   /**
@@ -431,8 +438,8 @@ final class Hold {
 
   private CompletableFuture<?> release(Part part) {
     if (!part.endsPeriod) {
-      return mayOutlastRelease && !part.lease.isValid()
-          ? leaveLost(part.lease)
+      return mayOutlastRelease && isCutShort(part)
+          ? leaveLost(part.lease, keepFor(part))
           : part.lease.finishAsync(keepFor(part));
     }
     if (recordsSuccess(part)) {
@@ -450,8 +457,9 @@ final class Hold {
   }
 
   /** Unlike {@link Lease#finish}, it leaves the delay of a forced release in place. */
-  private static CompletableFuture<?> leaveLost(Lease lease) {
-    return lease.releaseAsync().handle((done, failure) -> true).thenRun(lease::requireValid);
+  private static CompletableFuture<?> leaveLost(Lease lease, Duration keepFor) {
+    CompletableFuture<Void> loss = CompletableFuture.runAsync(lease::requireValid, Runnable::run);
+    return lease.releaseAsync(keepFor).handle((done, failure) -> true).thenCompose(left -> loss);
   }
 
   private static void notReleased(Lease lease, RuntimeException failure) {

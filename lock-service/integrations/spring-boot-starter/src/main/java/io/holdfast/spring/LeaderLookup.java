@@ -46,7 +46,9 @@ final class LeaderLookup {
   private Optional<String> doubt(LockInfo lock, @Nullable Throwable failure) {
     denied = failure != null && Hold.cause(failure) instanceof AccessDeniedException;
     if (failure == null) {
-      return lock.holders().isEmpty() ? Optional.of("nobody holds its lock") : Optional.empty();
+      return lock.holders().stream().allMatch(LockInfo.Holder::kept)
+          ? Optional.of("nobody holds its lock")
+          : Optional.empty();
     }
     return denied
         ? Optional.empty()

@@ -112,7 +112,8 @@ final class ReactiveCall {
     return Flux.from(counted)
         .contextWrite(context -> context.put(OuterCalls.class, calls))
         .takeUntilOther(Mono.<Boolean>create(lost -> hold.onLost(() -> lost.success(true))))
-        .takeUntil(element -> hold.isCutShort()) // A closing client ends an endless publisher.
+        .takeUntil(
+            element -> hold.cancelsIfCutShort()) // A closing client ends an endless publisher.
         .doOnTerminate(() -> ended = true)
         .doOnError(hold::failed)
         .onErrorResume(
