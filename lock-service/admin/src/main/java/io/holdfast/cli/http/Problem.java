@@ -49,7 +49,7 @@ public final class Problem extends RuntimeException {
           case 504 -> Kind.OUTCOME_UNKNOWN;
           default -> Kind.REFUSED;
         };
-    if (status == 401 && code.isEmpty()) { // The JDK drops this response's body after an upload.
+    if (status == 401 && body.isEmpty()) { // The JDK drops this response's body after an upload.
       code = "unauthorized";
       detail = "credentials are missing or invalid; pass a token with --auth-token-file FILE";
     }
