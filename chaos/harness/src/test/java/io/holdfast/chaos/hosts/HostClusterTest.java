@@ -20,6 +20,7 @@ import io.holdfast.chaos.nemesis.Readiness;
 import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.nemesis.Scope;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -388,7 +389,8 @@ class HostClusterTest {
   @Test
   void pauseOfAnotherProcessThanTheOneThatAnswersFails() throws Exception {
     startServers();
-    HttpServer real = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer real =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     real.createContext(
         "/",
         exchange -> {

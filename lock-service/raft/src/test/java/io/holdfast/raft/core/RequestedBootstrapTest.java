@@ -123,7 +123,7 @@ class RequestedBootstrapTest {
       letters.clear();
       delayMillisMax = 1 + random.nextInt(200);
       for (int id = 1; id <= 3; id++) {
-        add(BootstrapMode.values()[random.nextInt(3)], false);
+        add(List.of(BootstrapMode.values()).get(random.nextInt(3)), false);
       }
       for (int request = 0; request < 3; request++) {
         run(random.nextInt(500));
