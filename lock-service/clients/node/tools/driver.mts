@@ -150,7 +150,13 @@ async function acquire(request: Request): Promise<object> {
     const { lease } = granted;
     const run =
       "period" in lease ? { periodMillis: lease.period.getTime(), attempt: lease.attempt } : {};
-    return { result: "granted", token: lease.token, renews: true, ...run, ...remaining(request.id) };
+    return {
+      result: "granted",
+      token: lease.token,
+      renews: true,
+      ...run,
+      ...remaining(request.id),
+    };
   } catch (error) {
     if (error instanceof BusyError) return { result: "busy" };
     if (error === call.signal.reason) return { result: "cancelled" };
