@@ -152,6 +152,7 @@ class InstallationIT {
     Path hosts = Files.writeString(work.resolve("hosts"), "127.0.1.1 lock-1.example\n");
     ProcessBuilder builder = server("lock-1.example", ",2=lock-2.example:7800:7070");
     builder.environment().put("HOLDFAST_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts);
+    builder.environment().put("HOLDFAST_AUTH_ENABLED", "false");
 
     assertThat(run(builder, 2)).contains("127.0.1.1", "/etc/hosts");
   }
