@@ -93,9 +93,13 @@ final class Hold {
     return !part.lease.isValid() && !part.lease.isReleased();
   }
 
+  boolean isCutShort() {
+    return parts.stream().anyMatch(Hold::isCutShort);
+  }
+
   /** Whether a publisher must be cancelled now. */
   boolean cancelsIfCutShort() {
-    boolean isCutShort = parts.stream().anyMatch(Hold::isCutShort);
+    boolean isCutShort = isCutShort();
     if (isCutShort) {
       mayOutlastRelease = true;
     }
