@@ -51,14 +51,16 @@ public final class BurstLoad implements AutoCloseable {
     List<Future<Void>> bystanders = startBystanders(over);
     long term = system.term();
     CompletableFuture<Long> due = new CompletableFuture<>();
+    CountDownLatch counting = new CountDownLatch(1);
     List<Future<Void>> jobs = new ArrayList<>();
     for (int host = 0; host < hosts; host++) {
-      jobs.add(threads.submit(host(host, due, work)));
+      jobs.add(threads.submit(host(host, due, counting, work)));
     }
     long dueNanos = System.nanoTime() + idle.toNanos();
     due.complete(dueNanos);
     NANOSECONDS.sleep(idle.toNanos() * 9 / 10);
     Usage before = usage();
+    counting.countDown();
     List<String> failures = failuresOf(jobs);
     Usage after = usage();
     double[] millis =
@@ -82,9 +84,11 @@ public final class BurstLoad implements AutoCloseable {
   }
 
   /** Each thread has its own timer, because threads that wake each other would start in a row. */
-  private Callable<Void> host(int number, Future<Long> due, Duration work) {
+  private Callable<Void> host(
+      int number, Future<Long> due, CountDownLatch counting, Duration work) {
     return () -> {
       NANOSECONDS.sleep(due.get() - System.nanoTime());
+      counting.await();
       system.runOnNewClient(
           "burst/job-" + number,
           WAIT,
