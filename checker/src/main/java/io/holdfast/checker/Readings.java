@@ -24,13 +24,19 @@ import java.util.stream.Collectors;
 
 /**
  * Checks a history as it is declared. An invalid verdict stands only if it does not rest on an
- * assumption: that pairs are no keys, what the results of updates mean, or the initial value.
+ * assumption: that values hold no keys, the unit of the times, what the results of updates mean, or
+ * the initial value.
  */
 final class Readings {
   /** A check without an assumption gets this long, plus a multiple of the first one's time. */
   private static final Duration SECOND_CHECK_TIME = Duration.ofSeconds(10);
 
   private static final int SECOND_CHECK_FACTOR = 4;
+
+  private static final String PAIRS =
+      "%s if pairs are [key value] (--independent), but %s if pairs are values of one object (--no-independent)";
+  private static final String NAMES =
+      "%s if the arguments name the locks (--independent), but %s if there is one lock (--no-independent)";
 
   private final Model<?> model;
   private final Deadline deadline;
@@ -49,7 +55,10 @@ final class Readings {
 
   Judgement judge(Review review) {
     if (!review.leavesPairsOpen()) {
-      return judgeOne(review);
+      Judgement one = judgeOne(review);
+      return review.leavesLockNamesOpen(one.verdict().conclusion())
+          ? judgeSplit(review).map(split -> compare(one, split, NAMES)).orElse(one)
+          : one;
     }
     Judgement whole;
     try {
@@ -58,10 +67,10 @@ final class Readings {
       // A user's model has no other way to reject values of a shape that it was not written for.
       return judgeSplit(review).orElseThrow(() -> noValues);
     }
-    return judgeSplit(review).map(split -> compare(whole, split)).orElse(whole);
+    return judgeSplit(review).map(split -> compare(whole, split, PAIRS)).orElse(whole);
   }
 
-  /** Empty if the model makes no sense of pairs as key and value. */
+  /** Empty if the model makes no sense of the values with keys taken from them. */
   private Optional<Judgement> judgeSplit(Review review) {
     try {
       return Optional.of(
@@ -74,7 +83,7 @@ final class Readings {
     }
   }
 
-  private static Judgement compare(Judgement whole, Judgement split) {
+  private static Judgement compare(Judgement whole, Judgement split, String ambiguity) {
     Conclusion ofWhole = whole.verdict().conclusion();
     Conclusion ofSplit = split.verdict().conclusion();
     if (ofWhole == ofSplit) {
@@ -86,9 +95,7 @@ final class Readings {
     Judgement worse = ofWhole.and(ofSplit) == ofWhole ? whole : split;
     return worse.verdict().conclusion() == Conclusion.UNKNOWN
         ? worse
-        : worse.ambiguous(
-            "%s if pairs are [key value] (--independent), but %s if pairs are values of one object (--no-independent)"
-                .formatted(inWords(ofSplit), inWords(ofWhole)));
+        : worse.ambiguous(ambiguity.formatted(inWords(ofSplit), inWords(ofWhole)));
   }
 
   private static String inWords(Conclusion conclusion) {
@@ -107,6 +114,13 @@ final class Readings {
       return declared;
     }
     Duration time = SECOND_CHECK_TIME.plus(verdict.elapsed().multipliedBy(SECOND_CHECK_FACTOR));
+    Review coarse = review.inCoarsestTimeUnit().orElse(null);
+    if (coarse != null
+        && check.apply(form, coarse.history(), deadline.sooner(time.toNanos())).conclusion()
+            != Conclusion.INVALID) {
+      return declared.ambiguous(
+          "not linearizable if the times are nanoseconds, but the file states no unit, and leases depend on it; pass --time-unit ns, or us, ms or s");
+    }
     Review certain = review;
     Judgement shown = declared;
     if (!review.assumedMeanings().isEmpty()) {

@@ -100,10 +100,10 @@ final class Arguments {
 
   @Option(
       names = "--independent",
-      description = "Read values as Jepsen's [key value] pairs; detected if omitted.")
+      description = "Take keys from [key value] pairs, or a lock's name from its argument.")
   boolean independent;
 
-  @Option(names = "--no-independent", description = "Read pairs as values of one object.")
+  @Option(names = "--no-independent", description = "Read values as those of one object.")
   boolean notIndependent;
 
   @Option(
@@ -124,8 +124,8 @@ final class Arguments {
       names = "--time-unit",
       paramLabel = "UNIT",
       description =
-          "Unit of the history's times, unless the file names it: ns, us, ms or s. Default ns"
-              + " in events; leased-lock needs it for records.")
+          "Unit of the history's times, unless the file names it: ns, us, ms or s. Leases need"
+              + " it, except in Jepsen's formats.")
   @Nullable String timeUnit;
 
   @Option(

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -46,7 +47,7 @@ final class Candidates {
    *
    * @throws HistoryException that of the first model, if none understands the history
    */
-  Outcome judge(List<Model<?>> models, List<Note> ofGuess) {
+  Outcome judge(List<Model<?>> models, List<Note> ofGuess, boolean isInferred) {
     notes.addAll(ofGuess);
     List<HistoryException> objections = new ArrayList<>();
     for (int i = 0; i < models.size(); i++) {
@@ -61,10 +62,30 @@ final class Candidates {
         String names = models.stream().map(Model::name).collect(Collectors.joining(", "));
         note("the names of the operations admit the models " + names + "; --model selects one");
       }
-      return compare(
-          new Outcome(models.get(i), judgement, notes), models.subList(i + 1, models.size()));
+      Outcome outcome = new Outcome(models.get(i), judgement, notes);
+      Optional<String> ignored =
+          isInferred && is(judgement, Conclusion.INVALID)
+              ? judgement.review().ignoredLockField()
+              : Optional.empty();
+      if (ignored.isEmpty()) {
+        return compare(outcome, models.subList(i + 1, models.size()));
+      }
+      if (objections.isEmpty()) {
+        return withdrawn(outcome, ignored.get());
+      }
+      // The likelier model reads that field, and has said what it lacks.
+      break;
     }
     throw objections.get(0);
+  }
+
+  /** A model that nobody named blames no history whose fields it ignores. */
+  private Outcome withdrawn(Outcome invalid, String field) {
+    String text =
+        "not linearizable if the model is %1$s (--model %1$s), which ignores the recorded %2$s; if that counts, pass --model %3$s"
+            .formatted(
+                invalid.model().name(), field, field.equals("ttl") ? "leased-lock" : "semaphore");
+    return new Outcome(invalid.model(), invalid.judgement().ambiguous(text), notes);
   }
 
   private Outcome compare(Outcome first, List<Model<?>> rivals) {

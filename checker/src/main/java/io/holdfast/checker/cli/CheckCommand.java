@@ -285,7 +285,7 @@ public final class CheckCommand {
               : guess.names().stream().<Model<?>>map(Models::named).toList();
       announce(file, reading, models);
       return new Candidates(options.withProgress(progress), reading.history())
-          .judge(models, guess == null ? List.of() : guess.notes());
+          .judge(models, guess == null ? List.of() : guess.notes(), guess != null);
     } catch (HistoryException e) {
       throw new InputException(name(file), e.line(), 0, String.valueOf(e.getMessage()));
     } finally {

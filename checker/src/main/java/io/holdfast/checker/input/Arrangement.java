@@ -12,6 +12,7 @@ import io.holdfast.checker.meaning.Refusals;
 import io.holdfast.checker.model.Functions;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -51,6 +52,11 @@ final class Arrangement {
   /** Whether the values stayed whole, although they may be pairs of key and value. */
   boolean leavesPairsOpen() {
     return pairs.isOpen();
+  }
+
+  /** What may name the locks, unless the options say so. Call it after {@link #named}. */
+  Optional<LockNames> openLockNames() {
+    return options.independent().isPresent() ? Optional.empty() : LockNames.in(draft, recorded);
   }
 
   /**

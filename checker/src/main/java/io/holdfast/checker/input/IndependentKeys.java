@@ -61,7 +61,11 @@ final class IndependentKeys {
       throw new HistoryException(
           "--independent takes keys from the values, but operations have a \"key\" already");
     }
-    if (asked.isPresent()
+    Optional<LockNames> names =
+        asked.orElse(false) ? LockNames.in(draft, recording.history) : Optional.empty();
+    if (names.isPresent()) {
+      names.get().split(draft);
+    } else if (asked.isPresent()
         ? asked.get()
         : !hasKeys && recording.format != null && recognize(permits)) {
       split();

@@ -3,6 +3,7 @@ package io.holdfast.checker.input;
 import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
@@ -13,6 +14,7 @@ import io.holdfast.checker.model.FencedLock;
 import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Semaphore;
+import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.vocabulary.Meaning;
 import io.holdfast.checker.vocabulary.Observed;
 import io.holdfast.checker.vocabulary.Returns;
@@ -47,6 +49,9 @@ public final class Review {
   /** Null for a user's model. */
   private final @Nullable Interpretation interpretation;
 
+  /** Null unless the arguments of a built-in lock may be its keys. */
+  private final @Nullable LockNames lockNames;
+
   private volatile @Nullable List<String> unchecked;
 
   /** Marks a history as the result of a review, which need not be repeated. */
@@ -76,6 +81,16 @@ public final class Review {
     if (model instanceof BuiltIn<?> builtIn) {
       long permits = model instanceof Semaphore semaphore ? semaphore.initial().limit() : 0;
       History named = arrangement.named(function -> Functions.of(model, function), permits);
+      lockNames =
+          builtIn.vocabulary().isOfLock()
+              ? arrangement
+                  .openLockNames()
+                  .filter(
+                      it ->
+                          !(model instanceof Semaphore
+                              && PlainValues.of(named.operation(0).input()) instanceof Long))
+                  .orElse(null)
+              : null;
       interpretation =
           new Interpretation(
               builtIn,
@@ -88,6 +103,7 @@ public final class Review {
               ? inStatedUnit(interpretation.history())
               : interpretation.history();
     } else {
+      lockNames = null;
       interpretation = null;
       History recorded = arrangement.asRecorded();
       made = model.usesPlainValues() ? recorded.normalized().build() : recorded;
@@ -208,6 +224,63 @@ public final class Review {
   /** Whether the values were left whole, although they may be {@code [key value]} pairs. */
   public boolean leavesPairsOpen() {
     return arrangement.leavesPairsOpen();
+  }
+
+  /**
+   * Whether this conclusion may rest on taking the operations for those of one lock, although their
+   * arguments may name several. Labels that no two clients share put only a violation in doubt.
+   */
+  public boolean leavesLockNamesOpen(Conclusion conclusion) {
+    return lockNames != null && (lockNames.isShared() || conclusion == Conclusion.INVALID);
+  }
+
+  /**
+   * The reading in which leases end soonest, if the unit of the times is only assumed. What is
+   * valid in nanoseconds is valid in every unit.
+   */
+  public Optional<Review> inCoarsestTimeUnit() {
+    if (assumesTimeUnit()) {
+      for (TimeUnit unit :
+          List.of(TimeUnit.SECONDS, TimeUnit.MILLISECONDS, TimeUnit.MICROSECONDS)) {
+        try {
+          return Optional.of(new Review(model, recording, options.withTimeUnit(unit), assumes));
+        } catch (HistoryException overflow) {
+          // The times are too large for this unit.
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean assumesTimeUnit() {
+    return interpretation != null
+        && interpretation.hasLeases()
+        && recording.format != null
+        && !recording.format.hasNanoseconds()
+        && !recording.records
+        && options.timeUnit().isEmpty();
+  }
+
+  /** A recorded field that lets another model allow more holders, and that this one ignores. */
+  public Optional<String> ignoredLockField() {
+    if (!(model instanceof BuiltIn<?> builtIn) || !builtIn.vocabulary().isOfLock()) {
+      return Optional.empty();
+    }
+    // A history that records its expiries needs no clock.
+    boolean hasExpiries = history.functions().contains("expire");
+    return Stream.of("ttl", "permits", "limit")
+        .filter(it -> !builtIn.vocabulary().needs(it) && !(hasExpiries && it.equals("ttl")))
+        .filter(it -> IntStream.range(0, history.size()).anyMatch(id -> hasLockField(id, it)))
+        .findFirst();
+  }
+
+  private boolean hasLockField(int id, String field) {
+    Operation operation = history.operation(id);
+    return Stream.of(
+            recording.lockFields.getOrDefault(id, Map.of()).get(field),
+            operation.input() instanceof LockValue request ? request.field(field) : null,
+            operation.output() instanceof LockValue result ? result.field(field) : null)
+        .anyMatch(it -> it instanceof String || (it instanceof Number n && n.doubleValue() > 0));
   }
 
   /** By the recorded name of an update, the meaning that its results got without being stated. */
@@ -332,15 +405,6 @@ public final class Review {
     of.unusedFields().forEach(field -> notes.add(Note.Kind.UNUSED_FIELDS, 0, field));
     if (of.hasFences()) {
       notes.add(Note.Kind.FENCES, 0);
-    }
-    if (of.hasLeases()
-        && recording.format != null
-        && !recording.records
-        && options.timeUnit().isEmpty()) {
-      notes.add(
-          Note.Kind.TIMES,
-          0,
-          "the time of an event is in nanoseconds; --time-unit states another unit");
     }
   }
 

@@ -117,7 +117,11 @@ final class HistoryPart {
 
   /** Reads a part that was written to a file, which does not name the unit of its TTLs. */
   static History read(Path file) {
-    return HistoryReader.readFile(file, ReadOptions.defaults().withTtlUnit(TimeUnit.MILLISECONDS))
+    return HistoryReader.readFile(
+            file,
+            ReadOptions.defaults()
+                .withTtlUnit(TimeUnit.MILLISECONDS)
+                .withTimeUnit(TimeUnit.NANOSECONDS))
         .history();
   }
 }

@@ -1,0 +1,88 @@
+package io.holdfast.checker.input;
+
+import io.holdfast.checker.history.Draft;
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.LockValue;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.meaning.LockFields;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A part of the arguments that may name the locks of a history without keys: every operation has
+ * it, it varies, it is not the client's own name, and only what was requested is released.
+ *
+ * @param field its field in the arguments; {@code null} for the whole argument
+ * @param isShared whether two clients use one name, so that it is no label of a request
+ */
+record LockNames(@Nullable Object field, boolean isShared) {
+  /**
+   * Looks for them.
+   *
+   * @param draft with the model's names for its operations
+   * @param recorded has the clients of the same operations
+   */
+  static Optional<LockNames> in(Draft draft, History recorded) {
+    if (draft.size() == 0 || !draft.keys().equals(List.of(""))) {
+      return Optional.empty();
+    }
+    return draft.input(0) instanceof Map<?, ?> first
+        ? first.keySet().stream()
+            .filter(it -> !LockFields.isName(String.valueOf(it)) && !"owner".equals(it))
+            .flatMap(it -> in(draft, recorded, it).stream())
+            .findFirst()
+        : in(draft, recorded, null);
+  }
+
+  private static Optional<LockNames> in(Draft draft, History recorded, @Nullable Object field) {
+    Map<String, Long> firstClients = new HashMap<>();
+    Set<String> requested = new HashSet<>();
+    Set<String> released = new HashSet<>();
+    boolean isShared = false;
+    boolean namesClients = true;
+    for (int id = 0; id < draft.size(); id++) {
+      String name = nameIn(draft.input(id), field);
+      if (name == null) {
+        return Optional.empty();
+      }
+      long client = recorded.process(id);
+      isShared |= firstClients.computeIfAbsent(name, first -> client) != client;
+      namesClients &= name.equals(recorded.processName(client));
+      String function = draft.function(id);
+      if (function.equals("acquire") || function.equals("tryAcquire")) {
+        requested.add(name);
+      } else if (function.equals("release") && draft.outcome(id) == Outcome.OK) {
+        released.add(name);
+      }
+    }
+    boolean namesModes = Set.of("shared", "exclusive").containsAll(requested);
+    return requested.size() > 1 && requested.containsAll(released) && !namesClients && !namesModes
+        ? Optional.of(new LockNames(field, isShared))
+        : Optional.empty();
+  }
+
+  private static @Nullable String nameIn(@Nullable Object input, @Nullable Object field) {
+    Object part = field == null ? input : input instanceof Map<?, ?> map ? map.get(field) : null;
+    return part == null || part instanceof List || part instanceof Map || part instanceof LockValue
+        ? null
+        : String.valueOf(PlainValues.of(part));
+  }
+
+  /** Makes the names keys. A bare one is then neither an argument nor a result. */
+  void split(Draft draft) {
+    draft.setKeys(id -> Objects.requireNonNull(nameIn(draft.input(id), field)));
+    for (int id = 0; field == null && id < draft.size(); id++) {
+      if (Objects.equals(draft.input(id), draft.output(id))) {
+        draft.setOutput(id, null);
+      }
+      draft.setInput(id, null);
+    }
+  }
+}
