@@ -21,11 +21,32 @@ public final class Listeners {
    * A script that prints the user and the inode of each socket that listens on one of the ports.
    */
   public static String sockets(Collection<Integer> ports) {
+    return sockets(ports, "/proc");
+  }
+
+  private static String sockets(Collection<Integer> ports, String directory) {
     String hex = ports.stream().distinct().map("%04X"::formatted).collect(Collectors.joining("|"));
     return """
-        cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | grep -E ':(%s) [0-9A-F:]+ 0A ' |
+        cat %1$s/net/tcp %1$s/net/tcp6 2>/dev/null | grep -E ':(%2$s) [0-9A-F:]+ 0A ' |
           while read -r _ _ _ _ _ _ _ hf_user _ hf_inode _; do echo "$hf_user $hf_inode"; done"""
-        .formatted(hex);
+        .formatted(directory, hex);
+  }
+
+  /**
+   * A script that prints, as {@code socket:[INODE]}, each such socket that one of these processes
+   * has in its own network namespace.
+   */
+  public static String held(Collection<Integer> ports, String identities) {
+    return """
+        for hf_process in %s; do
+          hf_pid=${hf_process%%:*}
+          hf_files=$(ls -l "/proc/$hf_pid/fd" 2>/dev/null) || :
+          %s |
+          while read -r _ hf_inode; do
+            case $hf_files in *"socket:[$hf_inode]"*) echo "socket:[$hf_inode]" ;; esac
+          done
+        done"""
+        .formatted(identities, sockets(ports, "/proc/$hf_pid"));
   }
 
   /**

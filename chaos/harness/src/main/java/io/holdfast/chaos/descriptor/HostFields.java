@@ -156,16 +156,7 @@ final class HostFields {
     int seconds =
         timeout.isGiven() ? timeout.number(1, TIMEOUT_SECONDS_MAX) : TIMEOUT_SECONDS_DEFAULT;
     checkDistinct(hosts);
-    return new Inventory(
-        hosts, peerPorts(), faults, directory, Duration.ofSeconds(seconds), readyNeedsAnswer());
-  }
-
-  /** The kernel accepts connections for a paused server, and a sidecar may answer for it. */
-  private boolean readyNeedsAnswer() {
-    Field ready = root.get("ready");
-    return (ready.get("http").isGiven() || ready.get("expect").isGiven())
-        && !ready.get("run").isGiven()
-        && !ready.get("port").isGiven();
+    return new Inventory(hosts, peerPorts(), faults, directory, Duration.ofSeconds(seconds));
   }
 
   /** If two peers had the same commands, a fault meant for one would hit the other. */

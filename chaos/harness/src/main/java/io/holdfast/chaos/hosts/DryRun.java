@@ -39,7 +39,13 @@ final class DryRun {
         }
       }
       host.service()
-          .ifPresent(service -> addService(shell, service, HostCluster.ports(system, host)));
+          .ifPresent(
+              service ->
+                  addService(
+                      shell,
+                      service,
+                      HostCluster.ports(system, host),
+                      HostCluster.allPorts(system, inventory, peer)));
       if (Need.FIREWALL.isIn(faults)) {
         PacketFilter filter = HostLinks.filter(inventory, ID);
         List<String> rules = HostLinks.rules(inventory, filter, peer, peers);
@@ -58,19 +64,28 @@ final class DryRun {
     }
   }
 
-  private void addService(String shell, Service service, List<Integer> ports) {
+  private void addService(
+      String shell, Service service, List<Integer> ports, List<Integer> allPorts) {
     add("find the server", shell, Scripts.find(service));
     add("find the server among several processes", shell, Scripts.identify(ports, PROCESSES));
     add("start the server if it is down", shell, Scripts.start(service));
     add("stop the server if it was down before the run", shell, Scripts.command(service.stop()));
     if (Need.processes(faults)) {
       add("check the permission to signal", shell, Scripts.maySignal(PROCESSES));
+      add(
+          "see whether the server, or its parent, listens",
+          shell,
+          Listeners.held(allPorts, PROCESSES));
       add("record new processes, before each start", shell, StartSampler.begin(ID, ID));
       add("read that record", shell, StartSampler.read(ID, ports, PROCESSES));
       add("remove that record", shell, StartSampler.end(ID));
     }
     if (Need.KILL.isIn(faults)) {
       add("kill", shell, Scripts.kill(service, PROCESSES));
+      add(
+          "first kill of a server that is not seen to listen",
+          shell,
+          Scripts.killAlone(service, PROCESSES));
     }
     if (Need.PAUSE.isIn(faults)) {
       add("pause", shell, Scripts.pause(PROCESSES));

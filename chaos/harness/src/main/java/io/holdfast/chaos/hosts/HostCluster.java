@@ -19,10 +19,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A cluster on existing machines. It deletes no data, and leaves each server as it found it. */
 final class HostCluster implements ClusterUnderTest {
@@ -60,12 +63,16 @@ final class HostCluster implements ClusterUnderTest {
     this.guards = guards;
     this.links = new HostLinks(inventory, peer -> shell(peer, true), guards);
     AtomicBoolean startWorks = new AtomicBoolean();
+    ConcurrentMap<String, Integer> owners = new ConcurrentHashMap<>();
     for (int peer : peers()) {
+      ServerSockets sockets = new ServerSockets(peer, allPorts(system, inventory, peer), owners);
       inventory
           .host(peer)
           .service()
           .map(
-              it -> new HostService(shell(peer, true), it, guards, () -> isReady(peer), startWorks))
+              it ->
+                  new HostService(
+                      shell(peer, true), it, guards, () -> isReady(peer), sockets, startWorks))
           .ifPresent(service -> services.put(peer, service));
     }
   }
@@ -176,7 +183,7 @@ final class HostCluster implements ClusterUnderTest {
 
   @Override
   public void pause(int peer) throws IOException, InterruptedException {
-    service(peer).pause(inventory.readyNeedsAnswer());
+    service(peer).pause();
   }
 
   @Override
@@ -231,6 +238,14 @@ final class HostCluster implements ClusterUnderTest {
     String endpoint = host.endpoint();
     return List.of(
         system.clientPort(), Integer.valueOf(endpoint.substring(endpoint.lastIndexOf(':') + 1)));
+  }
+
+  /** Those, and the ports for other peers. */
+  static List<Integer> allPorts(SystemUnderTest system, Inventory inventory, int peer) {
+    return Stream.concat(
+            ports(system, inventory.host(peer)).stream(), inventory.peerPorts().stream())
+        .distinct()
+        .toList();
   }
 
   @Override

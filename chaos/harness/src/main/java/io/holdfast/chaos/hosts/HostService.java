@@ -5,6 +5,7 @@ import io.holdfast.chaos.cluster.Listeners;
 import io.holdfast.chaos.hosts.Guards.Guard;
 import io.holdfast.chaos.hosts.Inventory.Service;
 import io.holdfast.chaos.hosts.ProcessTable.Server;
+import io.holdfast.chaos.nemesis.Readiness;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The server on one host. Each action returns once the kernel shows its effect. One fault at a time
  * may use it; any thread may call {@link #condition}.
+ *
+ * <p>A fault counts only if it hits the peer's server. The processes of {@code find} are that if
+ * they {@linkplain ServerSockets listen on its port}, or else if a fault of theirs alone makes the
+ * probe {@code ready} fail.
  */
 final class HostService {
   /** Each look costs a connection, so the interval is a multiple of its duration, within limits. */
@@ -28,6 +33,9 @@ final class HostService {
   private static final long LOOK_EVERY_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
   private static final long POLL_MILLIS = 250;
+
+  /** A large process needs time to die, and a proxy to notice. */
+  private static final Duration READY_FAILS_WITHIN = Duration.ofSeconds(5);
 
   /** Receives the ends of the server that the harness did not cause. */
   interface Exits {
@@ -46,6 +54,7 @@ final class HostService {
   private final Service service;
   private final Guards guards;
   private final BooleanSupplier isReady;
+  private final ServerSockets sockets;
 
   /** Two {@code pgrep -f} at once would find each other. */
   private final ReentrantLock looking = new ReentrantLock();
@@ -79,8 +88,8 @@ final class HostService {
   /** Whether the peer has been ready since the harness last started it. */
   private volatile boolean wasReady;
 
-  /** Whether a pause has kept the peer from answering, so that {@code find} has the server. */
-  private volatile boolean wasSilenced;
+  /** Whether {@code find} has been shown to print the peer's server. */
+  private volatile boolean isServer;
 
   private final AtomicBoolean startWorks;
 
@@ -92,12 +101,14 @@ final class HostService {
       Service service,
       Guards guards,
       BooleanSupplier isReady,
+      ServerSockets sockets,
       AtomicBoolean startWorks) {
     this.startWorks = startWorks;
     this.shell = shell;
     this.service = service;
     this.guards = guards;
     this.isReady = isReady;
+    this.sockets = sockets;
   }
 
   /** Checks that the running server can be found and signalled. */
@@ -107,6 +118,7 @@ final class HostService {
         "the check that the user of 'shell' may signal " + server.main(),
         Scripts.maySignal(server.identities()));
     program = server.main().program();
+    isServer = sockets.belongTo(server, shell);
   }
 
   /** Reports the ends of the running server and its successors from now on. */
@@ -285,27 +297,66 @@ final class HostService {
 
   void kill() throws IOException, InterruptedException {
     Server server = server();
-    Guard guard = end("the kill", Scripts.kill(service, server.identities()));
-    if (isReady.getAsBoolean()) {
-      IOException wrong =
-          wrongFind("matched " + server.main() + ", but the peer is still ready after its death");
-      guard.abandon(wrong);
-      changeLife(life::resume);
-      throw wrong;
+    Scripts.Fault kill = Scripts.kill(service, server.identities());
+    if (!needsProbe(server)) {
+      down = end("the kill", kill, () -> {});
+      return;
     }
-    down = guard;
+    down =
+        end(
+            "the kill",
+            Scripts.killAlone(service, server.identities()),
+            () -> {
+              demandNotReady(server, "the kill");
+              shell.run("the kill", kill.make());
+            });
   }
 
   void stop() throws IOException, InterruptedException {
-    look();
-    down = end("the command 'stop'", Scripts.stop(service));
+    String what = "the command 'stop'";
+    Optional<Server> server = look();
+    Step proof = server.isPresent() ? proof(server.get(), Condition.DOWN, what) : () -> {};
+    down = end(what, Scripts.stop(service), proof);
   }
 
-  private Guard end(String what, Scripts.Fault fault) throws IOException, InterruptedException {
+  /** A peer that is not ready before a fault shows nothing by it, so a later one is probed. */
+  private boolean needsProbe(Server server) throws IOException, InterruptedException {
+    if (!isServer) {
+      isServer = sockets.belongTo(server, shell);
+    }
+    return !isServer && isReady.getAsBoolean();
+  }
+
+  /** What must follow a fault that is about to be made. */
+  private Step proof(Server server, Condition leaves, String what)
+      throws IOException, InterruptedException {
+    if (!needsProbe(server)) {
+      return () -> {};
+    }
+    return () -> {
+      await(EnumSet.of(leaves), what, "");
+      demandNotReady(server, what);
+    };
+  }
+
+  private void demandNotReady(Server server, String what) throws IOException, InterruptedException {
+    if (Readiness.catchMoment(
+            READY_FAILS_WITHIN, () -> Optional.of(isReady.getAsBoolean()).filter(ready -> !ready))
+        .isEmpty()) {
+      throw wrongFind(
+          ("matched %s, which is not seen to listen on any of the ports %s, and the peer stayed ready after %s."
+                  + " Correct 'find'; if that is the server, give 'ready' a request that only the server answers")
+              .formatted(server.main(), sockets.ports(), what));
+    }
+    isServer = true;
+  }
+
+  private Guard end(String what, Scripts.Fault fault, Step then)
+      throws IOException, InterruptedException {
     isEndKnown = true;
     changeLife(life::suspend);
     try {
-      return strike(what, fault, Condition.DOWN);
+      return strike(what, fault, then, Condition.DOWN);
     } catch (IOException e) {
       changeLife(life::resume);
       throw e;
@@ -332,22 +383,17 @@ final class HostService {
     await(EnumSet.of(Condition.DOWN), "the command 'stop'", "");
   }
 
-  /** Only the first pause is probed, because the probe's timeout lengthens it. */
-  void pause(boolean readyNeedsAnswer) throws IOException, InterruptedException {
+  void pause() throws IOException, InterruptedException {
     Server server = server();
-    Guard guard = strike("the pause", Scripts.pause(server.identities()), Condition.PAUSED);
-    if (readyNeedsAnswer && !wasSilenced && isReady.getAsBoolean()) {
-      IOException wrong =
-          wrongFind("matched " + server.main() + ", but the peer still answers during its pause");
-      guard.abandon(wrong);
-      look();
-      throw wrong;
-    }
-    wasSilenced = true;
-    paused = guard;
+    Step proof = proof(server, Condition.PAUSED, "the pause");
+    paused = strike("the pause", Scripts.pause(server.identities()), proof, Condition.PAUSED);
   }
 
-  private Guard strike(String what, Scripts.Fault fault, Condition leaves)
+  private interface Step {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private Guard strike(String what, Scripts.Fault fault, Step then, Condition leaves)
       throws IOException, InterruptedException {
     Guard guard;
     looking.lockInterruptibly();
@@ -357,10 +403,12 @@ final class HostService {
       looking.unlock();
     }
     try {
+      then.run();
       await(EnumSet.of(leaves), what, guard.output());
       return guard;
     } catch (IOException e) {
       guard.abandon(e);
+      dueNanos = System.nanoTime();
       throw e;
     }
   }

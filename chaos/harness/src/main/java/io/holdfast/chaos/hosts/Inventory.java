@@ -12,15 +12,13 @@ import java.util.Optional;
  * @param peerPorts the only ports that a partition blocks
  * @param directory in which local commands start
  * @param timeout of each command
- * @param readyNeedsAnswer whether the probe {@code ready} cannot pass while the server is paused
  */
 public record Inventory(
     List<Host> hosts,
     List<Integer> peerPorts,
     List<OwnFault> faults,
     Path directory,
-    Duration timeout,
-    boolean readyNeedsAnswer) {
+    Duration timeout) {
   /**
    * The machine of one peer.
    *

@@ -138,6 +138,11 @@ final class Scripts {
     return new Fault(make, isDown(service), start(service));
   }
 
+  /** Without the stop command, which would end the server even if these are other processes. */
+  static Fault killAlone(Service service, String processes) {
+    return new Fault(signal("KILL", processes), isDown(service), start(service));
+  }
+
   static Fault stop(Service service) {
     return new Fault(command(service.stop()), isDown(service), start(service));
   }

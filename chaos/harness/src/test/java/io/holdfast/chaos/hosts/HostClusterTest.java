@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.sun.net.httpserver.HttpServer;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Exit;
@@ -20,8 +19,6 @@ import io.holdfast.chaos.nemesis.Readiness;
 import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.nemesis.Scope;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -38,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The hosts are directories, the server is {@code sleep}, and {@code iptables} is a script that
@@ -56,8 +55,25 @@ class HostClusterTest {
        "stop": "kill $(cat pid); rm pid",
        "find": "cat pid",
        "logs": "cat log",
-       "ready": {"run": "test -e it*{{peer}}/pid"},
+       "ready": {"run": "grep -q ') [RSD] ' /proc/$(cat it*{{peer}}/pid)/stat"},
        "faults": {"mark": {"on": "host", "begin": "touch mark", "verify": "ls mark", "end": "rm -f mark"}}}""";
+
+  /** A parent, a server that listens, and the server's worker, which shares its socket. */
+  private static final String LISTENER =
+      """
+      import os, signal, socket, sys, pathlib
+      def write(name, value):
+          pathlib.Path("new").write_text(str(value))
+          os.rename("new", name)
+      write("parent", os.getpid())
+      if os.fork() == 0:
+          listener = socket.create_server(("127.0.0.1", 0))
+          write("server", os.getpid())
+          if os.fork() == 0:
+              write("worker", os.getpid())
+              write("port", listener.getsockname()[1])
+      signal.alarm(300)
+      signal.pause()""";
 
   @TempDir private Path folder;
   private Path first;
@@ -75,8 +91,8 @@ class HostClusterTest {
 
   @AfterEach
   void endServers() throws IOException {
-    for (int peer = 1; peer <= 2; peer++) {
-      Path file = folder.resolve("it's " + peer).resolve("pid");
+    for (String name : List.of("1/pid", "2/pid", "1/parent", "1/server", "1/worker")) {
+      Path file = folder.resolve("it's " + name);
       if (Files.exists(file)) {
         ProcessHandle.of(Long.parseLong(Files.readString(file).strip()))
             .ifPresent(ProcessHandle::destroyForcibly);
@@ -386,30 +402,73 @@ class HostClusterTest {
     }
   }
 
-  @Test
-  void pauseOfAnotherProcessThanTheOneThatAnswersFails() throws Exception {
+  /** Describes one host with that listener, and a probe that passes whatever happens to it. */
+  private void startListener(String find) throws Exception {
+    assumeTrue(
+        new ProcessBuilder("sh", "-c", "command -v python3").start().waitFor() == 0,
+        "Python 3.10+ (apt install python3)");
     startServers();
-    HttpServer real =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    real.createContext(
-        "/",
-        exchange -> {
-          exchange.sendResponseHeaders(200, -1);
-          exchange.close();
-        });
-    real.start();
-    descriptor.put("port", real.getAddress().getPort()).putObject("ready").put("http", "/");
+    Files.writeString(first.resolve("listener.py"), LISTENER);
+    shell().run("the listener", Scripts.command("python3 listener.py &"));
+    await(() -> Files.exists(first.resolve("port")));
+    descriptor.put("port", Integer.parseInt(Files.readString(first.resolve("port"))));
+    descriptor.put("find", find).put("stop", "touch stopped").put("timeoutSeconds", 30);
+    descriptor.putObject("ready").put("run", "true");
     descriptor.withArray("hosts").remove(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cat server", "cat parent"})
+  void processThatListensOrHasSuchADescendantIsTheServerWhateverTheProbeSays(String find)
+      throws Exception {
+    startListener(find);
+    descriptor.put("start", "kill $(cat parent); rm port; python3 listener.py &");
+    try (ClusterUnderTest cluster = testbed("pause", "kill").create(1, folder, List.of())) {
+      cluster.startAll(PATIENCE);
+
+      cluster.pause(1);
+      assertThat(cluster.condition(1)).isEqualTo(Condition.PAUSED);
+      cluster.resume(1);
+      cluster.kill(1);
+      assertThat(cluster.condition(1)).isEqualTo(Condition.DOWN);
+      cluster.start(1);
+      await(() -> Files.exists(first.resolve("port")));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cat pid", "cat worker"})
+  void pauseOfAnotherProcessOrOfOneWorkerFails(String find) throws Exception {
+    startListener(find);
     try (ClusterUnderTest cluster = testbed("pause").create(1, folder, List.of())) {
       cluster.startAll(PATIENCE);
 
       assertThatIOException()
           .isThrownBy(() -> cluster.pause(1))
-          .withMessageContainingAll("the command 'find'", "still answers during its pause");
-      assertThat(state()).isNotEqualTo("T");
-    } finally {
-      real.stop(0);
+          .withMessageContainingAll("the command 'find'", "stayed ready after the pause");
+      assertThat(cluster.condition(1)).isEqualTo(Condition.RUNNING);
     }
+  }
+
+  @Test
+  void killOfAnotherProcessFailsAlthoughTheStopCommandWouldEndTheServer() throws Exception {
+    startListener("cat pid");
+    descriptor.putObject("ready").put("run", "test ! -e \"it's 1/stopped\"");
+    try (ClusterUnderTest cluster = testbed("kill").create(1, folder, List.of())) {
+      cluster.startAll(PATIENCE);
+
+      assertThatIOException()
+          .isThrownBy(() -> cluster.kill(1))
+          .withMessageContaining("stayed ready after the kill");
+    }
+  }
+
+  @Test
+  void serverOfAnotherPeerIsRefused() throws Exception {
+    startListener("cat ../*1/server; : {{peer}}");
+    descriptor.withArray("hosts").addObject().put("name", "it's 2").put("address", "127.0.0.2");
+
+    assertRefused("pause", "for the peers 1 and 2");
   }
 
   private void assertRefused(String fault, String message) throws IOException {

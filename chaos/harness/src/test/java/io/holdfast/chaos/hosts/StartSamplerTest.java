@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +104,10 @@ class StartSamplerTest {
     return Files.exists(folder.resolve("pid"));
   }
 
+  private ServerSockets sockets() {
+    return new ServerSockets(1, List.of(port), new ConcurrentHashMap<>());
+  }
+
   private void start(HostService service) throws Exception {
     service.start();
     service.sawReady();
@@ -115,7 +120,7 @@ class StartSamplerTest {
     Service commands = new Service("cat pid", "exec sh start", "rm pid");
     HostService service =
         new HostService(
-            shell("$PWD"), commands, new Guards(60), this::listens, new AtomicBoolean());
+            shell("$PWD"), commands, new Guards(60), this::listens, sockets(), new AtomicBoolean());
     start(service);
     service.follow(List.of(port), exits::add);
     service.kill();
@@ -210,7 +215,7 @@ class StartSamplerTest {
     Service commands = new Service("cat pid", "touch up", "rm pid");
     HostService service =
         new HostService(
-            shell("$PWD"), commands, new Guards(60), this::listens, new AtomicBoolean());
+            shell("$PWD"), commands, new Guards(60), this::listens, sockets(), new AtomicBoolean());
     try {
       start(service);
       service.follow(List.of(port), exits::add);
