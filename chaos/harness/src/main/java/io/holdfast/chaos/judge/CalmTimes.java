@@ -23,12 +23,21 @@ final class CalmTimes {
    * service keeps completing slow ones while it refuses the requests that time out.
    */
   static List<Span> of(RunRecord run, History history) {
+    return of(run, Figures.trafficMillis(history, GAP_MILLIS_MAX));
+  }
+
+  /** The times that are calm unless the service was overloaded. */
+  static List<Span> withSlowGrants(RunRecord run, History history) {
+    return of(run, Figures.trafficMillis(history));
+  }
+
+  private static List<Span> of(RunRecord run, long[] grantsMillis) {
     List<Span> upsets = upsets(run);
     List<Span> calm = new ArrayList<>();
     int next = 0;
     long upsetUntil = -1;
     boolean interrupted = true;
-    for (long grant : Figures.trafficMillis(history, GAP_MILLIS_MAX)) {
+    for (long grant : grantsMillis) {
       for (; next < upsets.size() && upsets.get(next).fromMillis() <= grant; next++) {
         upsetUntil = Math.max(upsetUntil, upsets.get(next).toMillis());
         interrupted = true;

@@ -58,7 +58,11 @@ interface Check {
 
   /** The verdict of a check that threw. It says nothing about the service. */
   static Judged failed(String name, String rule, Throwable thrown) {
-    List<String> why = List.of("the check failed with " + thrown);
-    return new Judged(name, rule, true, Conclusion.UNKNOWN.word(), 0, "history.jsonl", null, why);
+    return unknown(name, rule, "the check failed with " + thrown);
+  }
+
+  static Judged unknown(String name, String rule, String why) {
+    return new Judged(
+        name, rule, true, Conclusion.UNKNOWN.word(), 0, "history.jsonl", null, List.of(why));
   }
 }

@@ -91,15 +91,7 @@ final class StuckLocks {
     List<Span> calm = CalmTimes.of(run, history);
     List<Locks> all =
         workloads.stream().filter(Workload::recordsEveryHold).map(this::locksOf).toList();
-    OptionalLong lateness =
-        run.settings().workloads().contains(CRASHES)
-            ? all.stream()
-                .flatMap(it -> latenessesMillis(it, calm, run.outcome()))
-                .mapToLong(it -> it)
-                .max()
-            : OptionalLong.empty();
-    List<Suspicion> suspicions =
-        all.stream().flatMap(it -> suspicions(it, calm, lateness).stream()).toList();
+    List<Suspicion> suspicions = suspicions(run, all, calm);
     List<Finding> stuck =
         suspicions.stream()
             .filter(Suspicion::isProved)
@@ -112,6 +104,10 @@ final class StuckLocks {
     if (all.isEmpty() || (stuck.isEmpty() && isNamed)) {
       return Optional.empty();
     }
+    Optional<Judged> undecided = stuck.isEmpty() ? undecided(run, all) : Optional.empty();
+    if (undecided.isPresent()) {
+      return undecided;
+    }
     Stream<String> found =
         stuck.isEmpty() ? Stream.of(summary(calm)) : stuck.stream().map(Finding::text);
     Stream<String> slow =
@@ -122,6 +118,19 @@ final class StuckLocks {
     List<String> sentences = Stream.concat(found, slow).toList();
     return Optional.of(
         Check.verdict(NAME, RULE, history.size(), "history.jsonl", stuck, sentences));
+  }
+
+  /** A lock that seems stuck only among slow grants is neither shown to be stuck nor to be free. */
+  private Optional<Judged> undecided(RunRecord run, List<Locks> all) {
+    return suspicions(run, all, CalmTimes.withSlowGrants(run, history)).stream()
+        .filter(Suspicion::isProved)
+        .findFirst()
+        .map(
+            it ->
+                ("%s. Those grants took over %s, so the service may only have been overloaded;"
+                        + " repeat the run with a lower --rate")
+                    .formatted(it.finding().text(), Html.seconds(CalmTimes.GAP_MILLIS_MAX)))
+        .map(why -> Check.unknown(NAME, RULE, why));
   }
 
   private static String summary(List<Span> calm) {
@@ -161,6 +170,17 @@ final class StuckLocks {
             .flatMap(List::stream)
             .toList(),
         leases);
+  }
+
+  private List<Suspicion> suspicions(RunRecord run, List<Locks> all, List<Span> calm) {
+    OptionalLong lateness =
+        run.settings().workloads().contains(CRASHES)
+            ? all.stream()
+                .flatMap(it -> latenessesMillis(it, calm, run.outcome()))
+                .mapToLong(it -> it)
+                .max()
+            : OptionalLong.empty();
+    return all.stream().flatMap(it -> suspicions(it, calm, lateness).stream()).toList();
   }
 
   private List<Suspicion> suspicions(Locks locks, List<Span> calm, OptionalLong latenessMillis) {

@@ -56,8 +56,8 @@ class SlowGrantTest extends WrittenRun {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, invalid", "7, valid"})
-  void aRefusalShowsNothingWhileEveryGrantIsSlow(int tookSeconds, String verdict)
+  @CsvSource({"2, invalid", "7, unknown"})
+  void aLockThatIsRefusedWhileEveryGrantIsSlowIsNeitherStuckNorFree(int tookSeconds, String verdict)
       throws IOException {
     grants(0, 3_000);
     Deque<OpenOperation> pending = new ArrayDeque<>();
