@@ -97,7 +97,7 @@ class BrokenDriverTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("nightly")
   void aRunWithoutAGrantStopsAfterAMinuteAndNamesTheError() throws Exception {
     RunRecord record =
         run(
