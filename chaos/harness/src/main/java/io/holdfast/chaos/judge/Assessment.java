@@ -121,7 +121,12 @@ public final class Assessment {
     lacks.addAll(counting.lacks(faults, record.notTested()));
     record = Verdicts.concluded(record, judged, lacks, doubt);
     RunFolder.writeJson(folder.record(), record);
-    pages.write(folder, record, history, descriptions);
+    try {
+      pages.write(folder, record, history, descriptions);
+    } catch (IOException | RuntimeException unwritten) {
+      System.err.println(
+          "chaos: the report of " + folder.path() + " could not be written: " + unwritten);
+    }
     return record;
   }
 

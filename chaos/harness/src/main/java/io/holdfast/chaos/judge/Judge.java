@@ -290,22 +290,23 @@ final class Judge {
       boolean isPlain = own == null && !(model instanceof FencedLock lock && !lock.showsTokens());
       String command =
           launcher + (isPlain ? " check --model " + reading + " " + file : " chaos check .");
-      LockStory story = new LockStory(history);
-      Narrator narrator = new Narrator(model, history);
-      Optional<String> noPageWhy = Optional.empty();
+      Counterexamples found = new Counterexamples(history, verdict, folder.path().resolve(file));
+      List<String> sentences = new ArrayList<>();
+      boolean hasPage = false;
       try {
+        LockStory story = new LockStory(history);
+        Narrator narrator = new Narrator(model, history);
+        sentences.addAll(sentences(found, story, narrator));
         HtmlReport.write(
             folder.path().resolve(page),
             history,
             story.told(verdict, narrator),
             model,
             new ReportContext(name, command, facts));
-      } catch (IOException | RuntimeException unwritten) {
-        noPageWhy = Optional.of("Its page could not be written: " + unwritten);
+        hasPage = true;
+      } catch (IOException | RuntimeException | AssertionError | StackOverflowError unwritten) {
+        sentences.add("Its page could not be written: " + unwritten);
       }
-      Counterexamples found = new Counterexamples(history, verdict, folder.path().resolve(file));
-      List<String> sentences = new ArrayList<>(sentences(found, story, narrator));
-      noPageWhy.ifPresent(sentences::add);
       long skipped =
           verdict.partitions().stream()
               .filter(
@@ -333,7 +334,7 @@ final class Judge {
               verdict.conclusion().word(),
               history.size(),
               file,
-              noPageWhy.isEmpty() ? page : null,
+              hasPage ? page : null,
               mustHold ? sentences : confessed(history, sentences),
               wasSuspended ? found.violations(model, Integer.MAX_VALUE) : found.violations(model));
       return note(

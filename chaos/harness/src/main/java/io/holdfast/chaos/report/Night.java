@@ -119,6 +119,7 @@ public record Night(
       return record != null
           && record.appliesNoFault()
           && record.verdict() == Conclusion.UNKNOWN
+          && RunFact.STOPPED.in(record).isEmpty()
           && record.reasons().size() == 1;
     }
 
