@@ -63,14 +63,15 @@ final class SessionCommands {
     long id = close.session();
     SessionRecord session = state.sessions.get(id);
     if (session != null) {
-      end(List.of(session), SessionEnd.CLOSED, close.closing() == Command.Closing.DELAYED);
+      FreeCause cause =
+          close.closing() == Command.Closing.OWN ? FreeCause.CLOSED : FreeCause.SESSION_REVOKED;
+      end(List.of(session), SessionEnd.CLOSED, cause, close.closing() == Command.Closing.DELAYED);
     }
-    if (close.closing() == Command.Closing.NOW) {
-      List<Hold> revoked = state.revokedOf(id);
+    List<Hold> revoked = close.closing() == Command.Closing.NOW ? state.revokedOf(id) : List.of();
+    if (!revoked.isEmpty()) {
       revoked.forEach(hold -> step.free(hold, FreeCause.DELAY_ENDED));
       step.handOver(revoked.stream().map(hold -> hold.lock).toList());
-    }
-    if (session == null) {
+    } else if (session == null) {
       EndedSessions.Ended ended = state.ended.get(id);
       return ended != null && ended.reason() == SessionEnd.CLOSED
           ? new CommandResult.SessionClosed(id)
@@ -92,7 +93,7 @@ final class SessionCommands {
         ids.add(id);
       }
     }
-    end(live, SessionEnd.EXPIRED, false);
+    end(live, SessionEnd.EXPIRED, FreeCause.EXPIRED, false);
     return new CommandResult.SessionsExpired(ids);
   }
 
@@ -102,9 +103,9 @@ final class SessionCommands {
    *
    * @param delayed whether their holds are {@linkplain ApplyStep#revoke revoked}
    */
-  private void end(List<SessionRecord> sessions, SessionEnd reason, boolean delayed) {
+  private void end(
+      List<SessionRecord> sessions, SessionEnd reason, FreeCause cause, boolean delayed) {
     TreeSet<LockRecord> affected = new TreeSet<>(Comparator.comparing(lock -> lock.name));
-    FreeCause cause = reason == SessionEnd.CLOSED ? FreeCause.CLOSED : FreeCause.EXPIRED;
     for (SessionRecord session : sessions) {
       for (Wait wait : session.waitsByPlace()) {
         step.withdraw(wait, WaitEnd.SESSION_ENDED);

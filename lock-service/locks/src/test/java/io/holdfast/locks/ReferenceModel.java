@@ -277,33 +277,38 @@ final class ReferenceModel {
     return new CommandResult.SessionOpened(index, session.ttlMillis);
   }
 
-  private void endDelays(long session, Predicate<Held> which) {
+  /** Returns whether there were any. */
+  private boolean endDelays(long session, Predicate<Held> which) {
+    boolean freed = false;
     for (Held held : List.copyOf(holds)) {
       if (held.holder.revoked() && held.holder.session() == session && which.test(held)) {
         free(held, FreeCause.DELAY_ENDED);
+        freed = true;
       }
     }
     grantWhatCanBe();
+    return freed;
   }
 
   private CommandResult close(long id, Command.Closing closing) {
-    CommandResult result = close(id, closing == Command.Closing.DELAYED);
-    endDelays(id, held -> closing == Command.Closing.NOW);
-    return result;
+    CommandResult result = closeIfOpen(id, closing);
+    boolean freed = endDelays(id, held -> closing == Command.Closing.NOW);
+    return freed ? new CommandResult.SessionClosed(id) : result;
   }
 
-  private CommandResult close(long id, boolean delayed) {
+  private CommandResult closeIfOpen(long id, Command.Closing closing) {
     if (session(id) == null) {
       boolean closedBefore =
           ended.stream().anyMatch(end -> end.id() == id && end.reason() == SessionEnd.CLOSED);
       return closedBefore ? new CommandResult.SessionClosed(id) : absent(id);
     }
+    FreeCause cause = closing == Command.Closing.OWN ? FreeCause.CLOSED : FreeCause.SESSION_REVOKED;
     for (Held held : List.copyOf(holds)) {
-      if (delayed && held.isOfSession(id)) {
-        revoke(held, FreeCause.CLOSED);
+      if (closing == Command.Closing.DELAYED && held.isOfSession(id)) {
+        revoke(held, cause);
       }
     }
-    end(List.of(id), SessionEnd.CLOSED);
+    end(List.of(id), SessionEnd.CLOSED, cause);
     return new CommandResult.SessionClosed(id);
   }
 
@@ -312,11 +317,11 @@ final class ReferenceModel {
       return new CommandResult.StaleTerm(expire.term(), term);
     }
     List<Long> live = expire.sessions().stream().filter(id -> session(id) != null).toList();
-    end(live, SessionEnd.EXPIRED);
+    end(live, SessionEnd.EXPIRED, FreeCause.EXPIRED);
     return new CommandResult.SessionsExpired(live);
   }
 
-  private void end(List<Long> ids, SessionEnd reason) {
+  private void end(List<Long> ids, SessionEnd reason, FreeCause cause) {
     for (long id : ids) {
       for (Waiting wait : List.copyOf(waits)) {
         if (wait.session() == id) {
@@ -325,7 +330,7 @@ final class ReferenceModel {
       }
       for (Held held : List.copyOf(holds)) {
         if (held.isOfSession(id)) {
-          free(held, reason == SessionEnd.CLOSED ? FreeCause.CLOSED : FreeCause.EXPIRED);
+          free(held, cause);
         }
       }
       Session session = java.util.Objects.requireNonNull(session(id));

@@ -75,7 +75,7 @@ class AuthorityTest {
     assertThat(callAs(client, "ops", new Request.KeepAlive(alices)))
         .isInstanceOf(Reply.Failed.class);
     assertThat(callAs(client, "ops", new Request.CloseSession(alices)))
-        .isEqualTo(new Reply.SessionClosed(alices));
+        .isEqualTo(new Reply.SessionClosed(alices, null));
     assertThat(client.awaitEvent(Event.SessionEnded.class).session()).isEqualTo(alices);
   }
 
@@ -283,7 +283,7 @@ class AuthorityTest {
     ServiceCluster.Client client = cluster.client(cluster.follower());
     long session = openAs(client, "alice", "a");
     callAs(client, "alice", ServiceCluster.acquire(session, 1, "x", 0));
-    Request force = new Request.ForceRelease("x", RequestId.of("force"));
+    Request force = new Request.ForceRelease("x", RequestId.of("force"), 0, false);
     for (String principal : List.of("", "alice")) {
       assertThat(callAs(client, principal, force)).isInstanceOf(Reply.Failed.class);
     }
@@ -314,8 +314,27 @@ class AuthorityTest {
 
     client = cluster.client(cluster.settledLeader());
     callAs(client, "bob", ServiceCluster.acquire(openAs(client, "bob", "b"), 1, "x", 0));
-    callAs(client, "ops", new Request.ForceRelease("x", RequestId.of("again")));
+    callAs(client, "ops", new Request.ForceRelease("x", RequestId.of("again"), 0, false));
     assertTaken(3, "x from bob");
+  }
+
+  @Test
+  void theEndOfAnothersSessionIsRecordedOnceForEachHold() {
+    HoldsOfClientsTest.activate(cluster);
+    ServiceCluster.Client client = cluster.client(cluster.settledLeader());
+    long own = openAs(client, "alice", "own");
+    long delayed = openAs(client, "alice", "delayed");
+    long atOnce = openAs(client, "bob", "now");
+    callAs(client, "alice", ServiceCluster.acquire(own, 1, "w", 0));
+    callAs(client, "alice", ServiceCluster.acquire(delayed, 1, "x", 0));
+    callAs(client, "bob", ServiceCluster.acquire(atOnce, 1, "y", 0));
+
+    callAs(client, "alice", new Request.CloseSession(own));
+    callAs(client, "ops", new Request.CloseSession(delayed));
+    assertTaken(3, "x from alice");
+    callAs(client, "ops", new Request.CloseSession(delayed, false, true));
+    callAs(client, "ops", new Request.CloseSession(atOnce, false, true));
+    assertTaken(3, "y from bob");
   }
 
   private void assertTaken(int peers, String record) {

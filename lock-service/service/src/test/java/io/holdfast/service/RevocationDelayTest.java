@@ -3,6 +3,7 @@ package io.holdfast.service;
 import static io.holdfast.service.ServiceCluster.acquire;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Feature;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
@@ -39,7 +40,7 @@ class RevocationDelayTest {
     long session = holdingSession();
     cluster.settledLeader().crash();
     cluster.world.runMillis(TTL_MILLIS / 2);
-    client().call(Reply.ForceReleased.class, new Request.ForceRelease("x", null));
+    client().call(Reply.ForceReleased.class, new Request.ForceRelease("x", null, 0, false));
 
     cluster.world.runMillis(TTL_MILLIS - 1_000);
     assertThat(client().call(new Request.KeepAlive(session))).isInstanceOf(Reply.Failed.class);
@@ -52,7 +53,7 @@ class RevocationDelayTest {
   void aNewLeaderContinuesIt() {
     HoldsOfClientsTest.activate(cluster);
     holdingSession();
-    client().call(Reply.ForceReleased.class, new Request.ForceRelease("x", null));
+    client().call(Reply.ForceReleased.class, new Request.ForceRelease("x", null, 0, false));
     cluster.world.runMillis(1_000);
     cluster.settledLeader().crash();
 
@@ -77,6 +78,41 @@ class RevocationDelayTest {
   }
 
   @Test
+  void nowSucceedsForAnExpiredSessionOnlyIfItEndsADelay() {
+    HoldsOfClientsTest.activate(cluster);
+    long session = holdingSession();
+    cluster.world.runMillis(TTL_MILLIS / 2);
+    client().call(Reply.ForceReleased.class, new Request.ForceRelease("x", null, 0, false));
+    cluster.world.runMillis(TTL_MILLIS - 1_000);
+    assertThat(
+            client()
+                .call(Reply.Failed.class, new Request.CloseSession(session, true, false))
+                .error())
+        .isEqualTo(ErrorCode.SESSION_EXPIRED);
+    assertThat(holders()).singleElement().matches(Holder::revoked);
+
+    Request now = new Request.CloseSession(session, false, true);
+    assertThat(client().call(now)).isEqualTo(new Reply.SessionClosed(session, 0L));
+    assertThat(holders()).isEmpty();
+    assertThat(client().call(Reply.Failed.class, now).error()).isEqualTo(ErrorCode.SESSION_EXPIRED);
+  }
+
+  @Test
+  void theEndOfASessionThatIsNotOpenAdvisesNoNewOne() {
+    long expired = holdingSession();
+    cluster.world.runMillis(2 * TTL_MILLIS);
+
+    for (long session : List.of(expired, expired + 1_000)) {
+      assertThat(
+              client()
+                  .call(Reply.Failed.class, new Request.CloseSession(session, true, false))
+                  .message())
+          .startsWith("session " + session)
+          .doesNotContain("new one");
+    }
+  }
+
+  @Test
   void belowItsLevelTheLockIsFreeAtOnceAndATokenIsRefused() {
     int level = Feature.REVOCATION_DELAY.level() - 1;
     cluster = new ServiceCluster(3, node -> node.withFeatureLevel(level), UnaryOperator.identity());
@@ -89,7 +125,7 @@ class RevocationDelayTest {
                 .call(Reply.Failed.class, new Request.ForceRelease("x", null, 1, false))
                 .field())
         .isEqualTo("token");
-    assertThat(client().call(new Request.ForceRelease("x", null)))
+    assertThat(client().call(new Request.ForceRelease("x", null, 0, false)))
         .isEqualTo(new Reply.ForceReleased("x", 1, false, null));
     client().call(Reply.Granted.class, acquire(session, 2, "x", 0));
     client()

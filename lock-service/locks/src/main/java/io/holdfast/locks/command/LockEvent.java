@@ -163,7 +163,11 @@ public sealed interface LockEvent {
     CLOSED,
     /** An administrator released the lock. */
     FORCED,
-    /** It was revoked earlier, as {@link #FORCED} or {@link #CLOSED}, and kept the lock so far. */
+    /**
+     * Another client ended its session. Below the level that has delays, that is {@link #CLOSED}.
+     */
+    SESSION_REVOKED,
+    /** It was revoked earlier, by force or with its session, and kept the lock so far. */
     DELAY_ENDED
   }
 

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * remembers and what the clients call themselves.
  */
 public final class Replies {
+  private static final String NOT_OPEN = "is not open: it has ended or never existed";
+
   private final PeerContext context;
   private final ToLongFunction<HoldRef> keptMillisLeft;
 
@@ -54,6 +56,12 @@ public final class Replies {
       long millis = context.machine().sessions().delayMillis(session);
       boolean isOwnClose = !close.revoke() && !close.now() && millis == 0;
       return new Reply.SessionClosed(session, isOwnClose ? null : delay(millis));
+    }
+    if (request.op() == Op.CLOSE_SESSION && result instanceof CommandResult.SessionExpired it) {
+      return notOpen(session, ended(it.reason()));
+    }
+    if (request.op() == Op.CLOSE_SESSION && result instanceof CommandResult.UnknownSession) {
+      return notOpen(session, NOT_OPEN);
     }
     if (request.op() == Op.FORCE_RELEASE && result instanceof CommandResult.NotHolder not) {
       return refused(
@@ -120,7 +128,7 @@ public final class Replies {
         yield new Reply.SessionOpened(opened.session(), opened.ttlMillis(), false);
       }
       case SESSION_CLOSED ->
-          new Reply.SessionClosed(((CommandResult.SessionClosed) result).session());
+          new Reply.SessionClosed(((CommandResult.SessionClosed) result).session(), null);
       case PUBLISHED -> new Reply.Published(((CommandResult.Published) result).lock().value());
       case FORGOTTEN -> {
         CommandResult.Forgotten forgotten = (CommandResult.Forgotten) result;
@@ -333,9 +341,7 @@ public final class Replies {
         yield sessionEnded(expired.session(), ended(expired.reason()));
       }
       case UNKNOWN_SESSION ->
-          sessionEnded(
-              ((CommandResult.UnknownSession) refusal).session(),
-              "is not open: it has ended or never existed");
+          sessionEnded(((CommandResult.UnknownSession) refusal).session(), NOT_OPEN);
       case NOT_HOLDER -> notHolder((CommandResult.NotHolder) refusal);
       case LIMIT_EXCEEDED -> limitExceeded((CommandResult.LimitExceeded) refusal);
       case DEADLOCK -> deadlock((CommandResult.Deadlock) refusal);
@@ -525,11 +531,15 @@ public final class Replies {
   }
 
   public static Reply.Failed sessionEnded(long session, String how) {
+    return notOpen(session, how + "; open a new one");
+  }
+
+  private static Reply.Failed notOpen(long session, String how) {
     return Reply.Failed.of(
         ErrorCode.SESSION_EXPIRED,
         "session",
         Long.toString(session),
-        "session " + session + " " + how + "; open a new one");
+        "session " + session + " " + how);
   }
 
   /** The key of a request that opens a session was used before, and that session has ended. */

@@ -190,7 +190,8 @@ public final class ClientEvents {
   }
 
   private void audit(LockEvent.Freed freed, Event.@Nullable Cause cause, EntryId entry) {
-    if (freed.cause() == LockEvent.FreeCause.FORCED) {
+    if (freed.cause() == LockEvent.FreeCause.FORCED
+        || freed.cause() == LockEvent.FreeCause.SESSION_REVOKED) {
       Holder holder = freed.holder().seen(0, ShortText.of(freed.client().description()));
       String principal =
           context
@@ -198,7 +199,7 @@ public final class ClientEvents {
               .sessions()
               .find(holder.session())
               .map(SessionView::principal)
-              .orElse("");
+              .orElse(freed.client().principal());
       boolean replayed = context.node().core().isReplayed(entry);
       context
           .settings()

@@ -43,7 +43,7 @@ final class HoldEnds {
             : dueMillis.remove(new HoldRef(freed.lock(), freed.holder().token()));
     return switch (freed.cause()) {
       case EXPIRED -> Cause.SESSION_EXPIRED;
-      case CLOSED -> Cause.SESSION_CLOSED;
+      case CLOSED, SESSION_REVOKED -> Cause.SESSION_CLOSED;
       case HOLD_EXPIRED, RELEASED_AT_MAX_HOLD -> Cause.MAX_HOLD;
       case DELAY_ENDED -> Cause.DELAY_ENDED;
       case RELEASED -> due != null && timeMillis >= due ? Cause.MAX_HOLD : null;

@@ -52,7 +52,7 @@ final class LockChanges {
     Change change =
         switch (freed.cause()) {
           case RELEASED, RELEASED_AT_MAX_HOLD, DELAY_ENDED -> Change.RELEASED;
-          case EXPIRED, CLOSED, HOLD_EXPIRED -> Change.EXPIRED;
+          case EXPIRED, CLOSED, SESSION_REVOKED, HOLD_EXPIRED -> Change.EXPIRED;
           case FORCED -> Change.FORCED;
         };
     return ofHold(change, freed.lock(), freed.holder(), freed.client(), cause);

@@ -247,7 +247,8 @@ final class Subscriptions {
         switch (freed.cause()) {
           case FORCED -> Event.Revocation.FORCED;
           case HOLD_EXPIRED -> Event.Revocation.HOLD_EXPIRED;
-          case RELEASED, RELEASED_AT_MAX_HOLD, EXPIRED, CLOSED, DELAY_ENDED -> null;
+          case RELEASED, RELEASED_AT_MAX_HOLD, EXPIRED, CLOSED, SESSION_REVOKED, DELAY_ENDED ->
+              null;
         };
     if (channel != null && reason != null && !holder.kept()) {
       pusher.accept(

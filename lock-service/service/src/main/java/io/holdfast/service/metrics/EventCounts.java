@@ -13,7 +13,8 @@ final class EventCounts {
         switch (((LockEvent.Freed) event).cause()) {
           case RELEASED, RELEASED_AT_MAX_HOLD -> metrics.add(PeerCounter.RELEASES);
           case FORCED -> metrics.add(PeerCounter.FORCED_RELEASES);
-          case EXPIRED, CLOSED, HOLD_EXPIRED -> metrics.add(PeerCounter.HOLDS_LOST);
+          case EXPIRED, CLOSED, SESSION_REVOKED, HOLD_EXPIRED ->
+              metrics.add(PeerCounter.HOLDS_LOST);
           case DELAY_ENDED -> {
             // Was counted when it was revoked.
           }

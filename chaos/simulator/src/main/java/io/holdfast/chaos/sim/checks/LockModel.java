@@ -218,13 +218,15 @@ final class LockModel {
     end(hold, true, true);
   }
 
-  /** Frees the locks that a session's revoked holds keep. */
-  void endDelays(long session, Predicate<Grant> which) {
-    all()
-        .forEach(
-            lock ->
-                lock.holds.removeIf(
-                    it -> it.revoked() && it.ask().session() == session && which.test(it.grant())));
+  /** Frees the locks that a session's revoked holds keep. Returns whether there were any. */
+  boolean endDelays(long session, Predicate<Grant> which) {
+    boolean freed = false;
+    for (Lock lock : all()) {
+      freed |=
+          lock.holds.removeIf(
+              it -> it.revoked() && it.ask().session() == session && which.test(it.grant()));
+    }
+    return freed;
   }
 
   private void end(Hold hold, boolean keeps, boolean revoked) {

@@ -82,9 +82,11 @@ final class ProtocolModel {
       locks.endDelays(session.id, new Grant(release.lock(), release.token())::equals);
     }
     if (request instanceof Request.CloseSession close) {
-      locks.endDelays(session.id, any -> close.now());
+      boolean freed = locks.endDelays(session.id, any -> close.now());
       if (!session.living) {
-        return Responses.afterEnd(session, request);
+        return freed
+            ? List.of(new Reply.SessionClosed(session.id, null))
+            : Responses.afterEnd(session, request);
       }
       session.closed = true;
       session.wanted |=
@@ -93,7 +95,7 @@ final class ProtocolModel {
         locks.holdsOf(session.id).forEach(locks::delay);
       }
       end(session);
-      return List.of(new Reply.SessionClosed(session.id));
+      return List.of(new Reply.SessionClosed(session.id, null));
     }
     if (!session.living) {
       return List.of(failed(ErrorCode.SESSION_EXPIRED));
@@ -361,7 +363,7 @@ final class ProtocolModel {
         revoke(hold, Revocation.FORCED);
       }
     }
-    return new Reply.ForceReleased(lock.name, holds.size(), false);
+    return new Reply.ForceReleased(lock.name, holds.size(), false, null);
   }
 
   Reply forget(Lock lock) {
