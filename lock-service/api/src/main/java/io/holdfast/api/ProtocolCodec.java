@@ -154,6 +154,21 @@ public final class ProtocolCodec {
    * @throws ProtocolException when the request breaks the protocol
    */
   public static Request decodeBody(Op op, byte[] body, Map<String, String> given) {
+    JsonFields fields = fieldsOf(body);
+    fields.addGiven(given);
+    return RequestJson.read(op, fields, false);
+  }
+
+  /**
+   * Checks the body of an HTTP request that takes no fields.
+   *
+   * @throws ProtocolException unless it is an empty JSON object, or nothing
+   */
+  public static void requireNoFields(byte[] body) {
+    fieldsOf(body).finish();
+  }
+
+  private static JsonFields fieldsOf(byte[] body) {
     if (body.length > Limits.HTTP_BODY_BYTES_MAX) {
       throw new ProtocolException(
           Reply.Failed.of(
@@ -165,9 +180,7 @@ public final class ProtocolCodec {
                   + " are allowed"));
     }
     try (JsonParser parser = JSON.createParser(body)) {
-      JsonFields fields = body.length == 0 ? JsonFields.empty() : object(parser);
-      fields.addGiven(given);
-      return RequestJson.read(op, fields, false);
+      return body.length == 0 ? JsonFields.empty() : object(parser);
     } catch (IOException broken) {
       throw new ProtocolException(notJson(broken));
     }

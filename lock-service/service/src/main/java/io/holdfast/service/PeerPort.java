@@ -54,9 +54,7 @@ public interface PeerPort {
    * @param taker is given the outcome, on the peer's loop; it must return at once
    * @return false if the peer has too much to do; then the taker is not called
    */
-  default boolean initialize(Consumer<InitOutcome> taker) {
-    return false;
-  }
+  boolean initialize(Consumer<InitOutcome> taker);
 
   /** A sink of a backup that was not ready is ready again, or wants no more. */
   void backupResumed();

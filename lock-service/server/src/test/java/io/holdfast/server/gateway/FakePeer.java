@@ -35,6 +35,7 @@ import io.holdfast.api.Skip;
 import io.holdfast.api.Waiter;
 import io.holdfast.locks.command.Limit;
 import io.holdfast.locks.command.LimitsInForce;
+import io.holdfast.raft.driver.InitOutcome;
 import io.holdfast.service.PeerPort;
 import io.holdfast.service.StateDigest;
 import io.holdfast.service.admission.PeerState;
@@ -240,6 +241,12 @@ public final class FakePeer implements PeerPort, AutoCloseable {
       return false;
     }
     loop.execute(() -> backup.accept(sink));
+    return true;
+  }
+
+  @Override
+  public boolean initialize(Consumer<InitOutcome> taker) {
+    taker.accept(new InitOutcome.Initialized(41));
     return true;
   }
 

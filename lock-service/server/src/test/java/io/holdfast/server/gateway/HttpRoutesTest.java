@@ -48,7 +48,7 @@ class HttpRoutesTest {
     harness.post("/v1/locks/a/check", "{\"token\":3,\"stale\":true}");
     assertAsked(new Request.Check("a", 3, true));
     harness.post("/v1/locks/a/force-release", "");
-    assertAsked(new Request.ForceRelease("a", null));
+    assertAsked(new Request.ForceRelease("a", null, 0, false));
     harness.post("/v1/locks/a/resize", "{\"limit\":8}");
     assertAsked(new Request.Resize("a", 8, null));
     harness.post("/v1/acquire-all", "{\"session\":7,\"locks\":[\"a\",\"b\"]}");
@@ -59,6 +59,21 @@ class HttpRoutesTest {
     assertAsked(new Request.ListLocks("a/", "a/b", 5, false));
     harness.get("/v1/cluster");
     assertAsked(new Request.Cluster());
+  }
+
+  @Test
+  void initTakesAnySpellingOfAnEmptyObjectAndNamesWhatElseItGets() throws Exception {
+    for (String body : List.of("", "{}", " {\r\n\t}\n", "\ufeff{}")) {
+      assertThat(harness.post("/v1/cluster/init", body).body())
+          .isEqualTo("{\"result\":\"initialized\",\"tokenFloor\":41}");
+    }
+    assertThat(harness.post("/v1/cluster/init", "{\"force\":true}").body())
+        .contains("unknown-field", "\"field\":\"force\"");
+    for (String body : List.of("{", "[]", "{}{}", "{\f}")) {
+      HttpResponse<String> refused = harness.post("/v1/cluster/init", body);
+      assertThat(refused.statusCode()).as(body).isEqualTo(400);
+      assertThat(refused.body()).contains("JSON");
+    }
   }
 
   @Test

@@ -1,19 +1,17 @@
 package io.holdfast.server.gateway.http;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.ProtocolCodec;
 import io.holdfast.api.Reply;
 import io.holdfast.raft.driver.InitOutcome;
 import io.holdfast.server.gateway.access.AuditLog;
 import io.holdfast.server.gateway.connection.Admission;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
-import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 
 /** Bootstraps the cluster for an administrator. The outcome is audited even if the caller left. */
 final class Initialization {
   private static final String AUDITED_AS = "init";
-  private static final Pattern NO_FIELDS = Pattern.compile("\\s*+(\\{\\s*+}\\s*+)?");
 
   private Initialization() {}
 
@@ -26,9 +24,7 @@ final class Initialization {
         call,
         call.parts().settings().bounds().bodyBytes(),
         body -> {
-          if (!NO_FIELDS.matcher(new String(body, StandardCharsets.UTF_8)).matches()) {
-            throw HttpProblem.invalid("body", null, "must be empty or {}");
-          }
+          ProtocolCodec.requireNoFields(body);
           if (!call.parts().peer().initialize(it -> loop.runOnContext(unused -> end(call, it)))) {
             call.end(Admission.peerIsBusy());
           }
