@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Holds with an end, kept ones, shared ones, and sessions that differ. */
 class HoldTest {
@@ -117,6 +119,17 @@ class HoldTest {
     assertThat(last(Request.Release.class).keepMillis()).isZero();
   }
 
+  @ParameterizedTest
+  @CsvSource({"10, false", "11, true"})
+  void onlyAPeerThatKnowsTheDelayGetsItsFields(int level, boolean isSent) {
+    script.level = level;
+    script.enabledLevel = 10; // As in a rolling upgrade. The connection may outlast that.
+    Lease lease = script.held(client.lock("x"), 4);
+
+    CompletableFuture<Void> unused = lease.finishAsync(Duration.ZERO);
+    assertThat(last(Request.Release.class).workEnded()).isEqualTo(isSent);
+  }
+
   /** A peer of the former version refuses a release under the name that the client gave. */
   @Test
   void holdThatAPresentLeaderRenamedIsReleasedUnderThatName() {
@@ -199,7 +212,9 @@ class HoldTest {
     script.holds = List.of();
     script.advanceMillis(1_000);
     assertThat(last(Request.CloseSession.class).session()).isEqualTo(quick.session());
-    script.line().answer(Request.CloseSession.class, new Reply.SessionClosed(quick.session()));
+    script
+        .line()
+        .answer(Request.CloseSession.class, new Reply.SessionClosed(quick.session(), null));
     script.advanceMillis(Script.TTL_MILLIS);
     assertThat(usual.isValid()).isTrue();
   }

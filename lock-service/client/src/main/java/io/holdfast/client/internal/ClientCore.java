@@ -1,6 +1,5 @@
 package io.holdfast.client.internal;
 
-import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
@@ -159,19 +158,7 @@ public final class ClientCore implements Link.Owner {
 
   /** Takes a lock from its holders. It takes effect once, even if it is sent several times. */
   public void forceRelease(String lock, long token, boolean now, Completion<Reply> completion) {
-    Request force = new Request.ForceRelease(lock, randomId("force-"), token, now);
-    call(
-        force,
-        Completion.of(
-            completion::succeeded,
-            failure -> {
-              // An older peer does not know the field, and never delays.
-              if (now && failure.detail().error() == ErrorCode.UNKNOWN_FIELD) {
-                call(force.withoutRevocationDelay(), completion);
-              } else {
-                completion.failed(failure);
-              }
-            }));
+    call(new Request.ForceRelease(lock, randomId("force-"), token, now), completion);
   }
 
   /** Sets the limit of a semaphore. It takes effect once, even if it is sent several times. */

@@ -181,7 +181,8 @@ final class Line implements Connector.Listener {
       local.add(id);
     }
     connection.sent(isLocal ? Kind.LOCAL : Kind.QUORUM, owner.now());
-    write(id, request);
+    // An older peer would refuse these fields, and no cluster that has one delays a revocation.
+    write(id, Feature.REVOCATION_DELAY.isIn(level) ? request : request.withoutRevocationDelay());
   }
 
   /** Asks the peer for service. */

@@ -1,7 +1,6 @@
 package io.holdfast.client.internal;
 
 import io.holdfast.api.ErrorCode;
-import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
@@ -46,12 +45,10 @@ final class Release implements Completion<Reply> {
   private final Grant grant;
   private final String owner;
   private final @Nullable String waiter;
+  private final Terms terms;
+
+  /** That of the terms, or 0 once the service has refused it. */
   private long keepMillis;
-  private final @Nullable RunOutcome outcome;
-  private final @Nullable Integer exitCode;
-  private final boolean endsRun;
-  private final boolean workEnded;
-  private final boolean maxHold;
 
   /** The owner at the service; null until a {@code not-holder} response casts doubt on it. */
   private @Nullable String confirmedOwner;
@@ -83,12 +80,7 @@ final class Release implements Completion<Reply> {
     this.owner = owner;
     this.waiter = waiter;
     this.keepMillis = terms.keepMillis();
-    this.outcome = terms.outcome();
-    this.exitCode = terms.exitCode();
-    this.endsRun = terms.endsRun();
-    boolean saysWhy = Feature.REVOCATION_DELAY.isIn(session.enabledLevel());
-    this.workEnded = saysWhy && terms.workEnded();
-    this.maxHold = saysWhy && terms.maxHold();
+    this.terms = terms;
     this.caller = caller;
   }
 
@@ -124,7 +116,7 @@ final class Release implements Completion<Reply> {
       return;
     }
     sequence = session.sequence().next();
-    if (outcome == RunOutcome.SUCCEEDED) {
+    if (terms.outcome() == RunOutcome.SUCCEEDED) {
       // Its caller waits for the answer for as long as the session lives.
       session.sequence().send(template(), Call.NO_DEADLINE, true, this);
     } else {
@@ -144,16 +136,16 @@ final class Release implements Completion<Reply> {
                 named,
                 grant.token(),
                 keep,
-                outcome,
-                exitCode,
-                workEnded,
-                maxHold)
+                terms.outcome(),
+                terms.exitCode(),
+                terms.workEnded(),
+                terms.maxHold())
             .withPeriodFor(session.level());
   }
 
   /** The session is closing. That replaces a release, unless it keeps its lock or ends a run. */
   void leaveTo(SessionClosing closing) {
-    if (keepMillis > 0 || endsRun) {
+    if (keepMillis > 0 || terms.endsRun()) {
       closing.release(RequestId.of(sequence), template());
     }
   }
