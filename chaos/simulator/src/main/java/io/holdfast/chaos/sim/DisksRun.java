@@ -12,7 +12,6 @@ import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.chaos.sim.plan.SlowDisks;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
@@ -56,29 +55,19 @@ final class DisksRun {
 
   static SimOutcome run(long seed, SimOptions options) {
     DisksRun run = new DisksRun(seed, options);
-    SimWorld world = run.world;
-    SimRun.play(world, run::live, run.holders::exit);
-    return new SimOutcome(
+    SimRun.play(run.world, run::live, run.holders::exit);
+    return SimOutcome.withoutHistories(
         seed,
         options,
-        world.violation().orElse(null),
-        false,
-        world.hash(),
-        world.events(),
-        world.now(),
-        0,
+        run.world,
+        run.cluster,
         run.holders.leases(),
-        run.cluster.invariants().committed(),
-        world.coverage(),
         Set.of(),
-        List.of(run.disks.toString()),
-        List.copyOf(world.trace()),
-        Map.of());
+        List.of(run.disks.toString()));
   }
 
   private void live() {
-    cluster.peers().forEach(ServicePeer::start);
-    if (!awaitLeader(START_MILLIS_MAX)) {
+    if (!Liveness.bootstraps(time, cluster, START_MILLIS_MAX)) {
       return;
     }
     writer.acquire(cluster.leader().orElseThrow(), WRITER_TTL_MILLIS);
@@ -96,7 +85,9 @@ final class DisksRun {
     trouble.begin();
     holders.add();
     long halfMillis = disks.plan().faultMillis() / 2;
-    if (!awaitLeases(boundMillis) || !time.pass(halfMillis) || !awaitLeader(boundMillis)) {
+    if (!awaitLeases(boundMillis)
+        || !time.pass(halfMillis)
+        || !Liveness.hasLeader(time, cluster, boundMillis)) {
       return;
     }
     long terms = newestTerm() - termBefore;
@@ -114,10 +105,6 @@ final class DisksRun {
 
   private long newestTerm() {
     return cluster.peers().stream().mapToLong(it -> it.core().currentTerm()).max().orElseThrow();
-  }
-
-  private boolean awaitLeader(long millisMax) {
-    return time.await("liveness", millisMax, () -> cluster.leader().isPresent(), () -> "no leader");
   }
 
   private boolean awaitLeases(long millisMax) {

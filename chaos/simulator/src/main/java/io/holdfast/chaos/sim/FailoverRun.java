@@ -4,14 +4,11 @@ import io.holdfast.chaos.sim.checks.FailoverCheck;
 import io.holdfast.chaos.sim.checks.LoadCheck;
 import io.holdfast.chaos.sim.clients.Habits;
 import io.holdfast.chaos.sim.cluster.Cluster;
-import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.chaos.sim.faults.PeerOutage;
 import io.holdfast.chaos.sim.plan.Failover;
 import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
-import java.util.List;
-import java.util.Map;
 
 /**
  * One run of the attack {@code failover}: a healthy cluster, an outage of one peer, and its return.
@@ -80,9 +77,7 @@ final class FailoverRun {
 
   private void live() {
     Stepper time = new Stepper(world);
-    cluster.peers().forEach(ServicePeer::start);
-    if (!time.await(
-        "liveness", BOOTSTRAP_MILLIS_MAX, () -> cluster.leader().isPresent(), () -> "no leader")) {
+    if (!Liveness.bootstraps(time, cluster, BOOTSTRAP_MILLIS_MAX)) {
       return;
     }
     world.note("cluster", () -> "is ready");
@@ -104,21 +99,7 @@ final class FailoverRun {
   }
 
   private SimOutcome outcome(long seed) {
-    return new SimOutcome(
-        seed,
-        options,
-        world.violation().orElse(null),
-        false,
-        world.hash(),
-        world.events(),
-        world.now(),
-        0,
-        check.leases(),
-        cluster.invariants().committed(),
-        world.coverage(),
-        habits.begun(),
-        failover.lines(),
-        List.copyOf(world.trace()),
-        Map.of());
+    return SimOutcome.withoutHistories(
+        seed, options, world, cluster, check.leases(), habits.begun(), failover.lines());
   }
 }

@@ -17,8 +17,6 @@ import io.holdfast.chaos.sim.plan.ScheduleFilter;
 import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -239,21 +237,7 @@ final class JobsRun {
   }
 
   private SimOutcome outcome(long seed) {
-    return new SimOutcome(
-        seed,
-        options,
-        world.violation().orElse(null),
-        false,
-        world.hash(),
-        world.events(),
-        world.now(),
-        0,
-        hosts.leases(),
-        cluster.invariants().committed(),
-        world.coverage(),
-        begun,
-        fleet.lines(),
-        List.copyOf(world.trace()),
-        Map.of());
+    return SimOutcome.withoutHistories(
+        seed, options, world, cluster, hosts.leases(), begun, fleet.lines());
   }
 }

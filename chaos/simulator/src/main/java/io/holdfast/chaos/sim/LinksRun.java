@@ -11,7 +11,6 @@ import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.chaos.sim.plan.SlowLink;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -48,31 +47,13 @@ final class LinksRun {
 
   static SimOutcome run(long seed, SimOptions options) {
     LinksRun run = new LinksRun(seed, options);
-    SimWorld world = run.world;
-    SimRun.play(world, run::live, () -> {});
-    return new SimOutcome(
-        seed,
-        options,
-        world.violation().orElse(null),
-        false,
-        world.hash(),
-        world.events(),
-        world.now(),
-        0,
-        0,
-        run.cluster.invariants().committed(),
-        world.coverage(),
-        Set.of(),
-        List.of(run.link.toString()),
-        List.copyOf(world.trace()),
-        Map.of());
+    SimRun.play(run.world, run::live, () -> {});
+    return SimOutcome.withoutHistories(
+        seed, options, run.world, run.cluster, 0, Set.of(), List.of(run.link.toString()));
   }
 
   private void live() {
-    cluster.peers().forEach(ServicePeer::start);
-    if (!time.await(
-            "liveness", BOOTSTRAP_MILLIS_MAX, () -> cluster.leader().isPresent(), () -> "no leader")
-        || !time.pass(1_000)) {
+    if (!Liveness.bootstraps(time, cluster, BOOTSTRAP_MILLIS_MAX) || !time.pass(1_000)) {
       return;
     }
     ServicePeer leader = cluster.leader().orElseThrow();

@@ -119,6 +119,16 @@ final class Liveness {
     return world.violation().isEmpty();
   }
 
+  /** Starts all peers, which must elect a leader in time. */
+  static boolean bootstraps(Stepper time, Cluster cluster, long millisMax) {
+    cluster.peers().forEach(ServicePeer::start);
+    return hasLeader(time, cluster, millisMax);
+  }
+
+  static boolean hasLeader(Stepper time, Cluster cluster, long millisMax) {
+    return time.await("liveness", millisMax, () -> cluster.leader().isPresent(), () -> "no leader");
+  }
+
   /** Each of these peers reports that it is ready, and serves a client that uses no other. */
   static boolean everyPeerServes(
       SimWorld world, Stepper time, Supplier<Collection<ServicePeer>> peers) {

@@ -1,9 +1,11 @@
 package io.holdfast.chaos.sim;
 
+import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.plan.ScheduleFilter;
 import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.checker.history.History;
 import io.holdfast.raft.sim.Coverage;
+import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.raft.sim.Violation;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,33 @@ public record SimOutcome(
     List<String> schedule,
     List<String> trace,
     Map<String, History> histories) {
+
+  /** Of a run of one cluster that records no histories for the checker. */
+  static SimOutcome withoutHistories(
+      long seed,
+      SimOptions options,
+      SimWorld world,
+      Cluster cluster,
+      long leases,
+      Set<Integer> begun,
+      List<String> schedule) {
+    return new SimOutcome(
+        seed,
+        options,
+        world.violation().orElse(null),
+        false,
+        world.hash(),
+        world.events(),
+        world.now(),
+        0,
+        leases,
+        cluster.invariants().committed(),
+        world.coverage(),
+        begun,
+        schedule,
+        List.copyOf(world.trace()),
+        Map.of());
+  }
 
   /** Whether nothing was violated. */
   public boolean isClean() {
