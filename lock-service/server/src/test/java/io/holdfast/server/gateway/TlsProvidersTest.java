@@ -98,7 +98,7 @@ class TlsProvidersTest {
     selfSigned("server", P256);
     selfSigned("ca", P256);
     issue("valid", "ca", 1, "clientAuth");
-    issue("expired", "ca", -1, "clientAuth");
+    issue("expired", "ca", 0, "clientAuth"); // Ends as it begins. OpenSSL 3.6 refuses -1.
     issue("for-servers", "ca", 1, "serverAuth");
     selfSigned(
         "forged-ca", P256); // It has the same name, so a client does present its certificates.
