@@ -73,7 +73,15 @@ class JobRecordsTest {
     void end(RunOutcome outcome, @Nullable Integer exitCode) {
       on.apply(
           new Command.Release(
-              on.next(session), acquire.lock(), "main", grant().token(), 0, outcome, exitCode));
+              on.next(session),
+              acquire.lock(),
+              "main",
+              grant().token(),
+              0,
+              outcome,
+              exitCode,
+              false,
+              false));
       on.close(session);
     }
   }
@@ -107,7 +115,7 @@ class JobRecordsTest {
     Host first = new Host(JOB, claim(1));
     Host slow = new Host(JOB, claim(1));
     first.end(RunOutcome.FAILED, 3);
-    on.apply(new Command.ForceRelease("n", JOB));
+    on.apply(new Command.ForceRelease("n", JOB, null, false));
     assertThat(slow.start()).isInstanceOf(CommandResult.NotHolder.class);
     assertThat(periods(JOB))
         .containsExactly(

@@ -88,7 +88,7 @@ public final class Machine {
   }
 
   CommandResult close(long session) {
-    return apply(new Command.CloseSession(session));
+    return apply(new Command.CloseSession(session, Command.Closing.OWN));
   }
 
   CommandResult expire(Long... sessions) {

@@ -105,7 +105,8 @@ class WalkCostTest {
 
     private void change(Change change, int at) {
       switch (change) {
-        case CLOSE_SESSIONS -> counter.apply(new Command.CloseSession(sessions.get(at)));
+        case CLOSE_SESSIONS ->
+            counter.apply(new Command.CloseSession(sessions.get(at), Command.Closing.OWN));
         case RELEASE_LOCKS -> release(at);
         case REPLACE_LOCKS -> {
           release(at);

@@ -27,7 +27,8 @@ class EndedGrantsTest {
 
   private void force(String lock) {
     other.call(
-        Reply.ForceReleased.class, new Request.ForceRelease(lock, RequestId.of("f-" + lock)));
+        Reply.ForceReleased.class,
+        new Request.ForceRelease(lock, RequestId.of("f-" + lock), 0, false));
   }
 
   @Test

@@ -90,7 +90,9 @@ final class JobCluster {
             run.token(),
             0,
             exitCode == 0 ? RunOutcome.SUCCEEDED : RunOutcome.FAILED,
-            exitCode));
+            exitCode,
+            false,
+            false));
   }
 
   Reply.JobPage list(String after, int max, JobFilter filter) {
