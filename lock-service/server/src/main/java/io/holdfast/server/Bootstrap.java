@@ -19,15 +19,15 @@ import org.slf4j.LoggerFactory;
 /**
  * How a peer takes part in the bootstrap of a cluster if its data directory is empty.
  *
- * <p>A peer never bootstraps by itself beside a store or a restored backup, because {@code
- * data.dir} is then probably wrong. "Beside" means in the parent of an empty {@code data.dir}, or
- * in a directory directly below it. Siblings do not count: several peers or clusters may share a
- * parent. Nor does the store of a running peer, which is either another cluster's or vetoes the
- * bootstrap itself.
+ * <p>A peer never bootstraps beside a store or a restored backup, because {@code data.dir} is then
+ * probably wrong. "Beside" means in the parent of an empty {@code data.dir}, or in a directory
+ * directly below it. Siblings do not count: several peers or clusters may share a parent. Nor does
+ * the store of a running peer, which is either another cluster's or vetoes the bootstrap itself.
  *
  * @param joins whether the peer is not among its own initial members
+ * @param refusal the answer to {@code holdfast init}
  */
-record Bootstrap(BootstrapMode mode, boolean joins) {
+record Bootstrap(BootstrapMode mode, boolean joins, Optional<String> refusal) {
   private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.server");
 
   /**
@@ -36,29 +36,28 @@ record Bootstrap(BootstrapMode mode, boolean joins) {
    */
   static Bootstrap of(Config config, BootstrapMode unset) {
     boolean alone = config.get(ConfigKeys.CLUSTER_PEERS).byId().size() == 1;
-    if (config.get(ConfigKeys.CLUSTER_JOIN)) {
-      return new Bootstrap(BootstrapMode.ON_REQUEST, !alone);
-    }
+    boolean join = config.get(ConfigKeys.CLUSTER_JOIN);
     BootstrapMode configured =
         config.get(ConfigKeys.CLUSTER_AUTO_INIT)
             ? BootstrapMode.FROM_EMPTY_LOG
             : BootstrapMode.ON_REQUEST;
-    BootstrapMode mode = config.isSet(ConfigKeys.CLUSTER_AUTO_INIT) ? configured : unset;
+    BootstrapMode unlessJoining = config.isSet(ConfigKeys.CLUSTER_AUTO_INIT) ? configured : unset;
+    BootstrapMode mode = join ? BootstrapMode.ON_REQUEST : unlessJoining;
     Path directory = config.get(ConfigKeys.DATA_DIR).toAbsolutePath().normalize();
     Optional<Path> store = storeBeside(directory);
     if (store.isEmpty()) {
-      return new Bootstrap(mode, false);
+      return new Bootstrap(mode, join && !alone, Optional.empty());
     }
     String reason =
         ("data.dir %s is empty, but %s holds a store or a restored backup. This peer does not"
-                + " bootstrap a cluster by itself. Next step: set data.dir to"
-                + " that directory, restore a backup into data.dir, or move that data elsewhere")
+                + " bootstrap a cluster. Next step: set data.dir to that directory, restore a"
+                + " backup into data.dir, or move that data elsewhere; then restart it")
             .formatted(directory, store.get());
     if (alone && mode != BootstrapMode.ON_REQUEST) {
       throw new StorageException(reason);
     }
     LOG.warn("{}. If another peer has the data, this one joins it and needs no change", reason);
-    return new Bootstrap(BootstrapMode.ON_REQUEST, !alone);
+    return new Bootstrap(BootstrapMode.ON_REQUEST, !alone, Optional.of(reason));
   }
 
   private static Optional<Path> storeBeside(Path directory) {

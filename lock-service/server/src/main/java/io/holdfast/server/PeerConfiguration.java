@@ -102,7 +102,9 @@ final class PeerConfiguration {
             new ListedAddresses(listedPeers(), config.get(ConfigKeys.CLUSTER_OVERRIDE_ADDRESSES)))
         .withBootstrap(
             new BootstrapPolicy(
-                bootstrap.mode(), () -> BackupRestore.initialSnapshot(members(), Instant.now())))
+                bootstrap.mode(),
+                () -> BackupRestore.initialSnapshot(members(), Instant.now()),
+                bootstrap.refusal()))
         .withTiming(timing())
         .withSnapshots(
             new SnapshotPolicy(

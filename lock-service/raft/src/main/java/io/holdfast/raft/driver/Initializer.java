@@ -41,9 +41,11 @@ final class Initializer {
   }
 
   void request(Configuration members, Consumer<InitOutcome> callback) {
-    Optional<String> degraded = core.degradedReason();
-    if (degraded.isPresent()) {
-      callback.accept(new InitOutcome.Refused(degraded.get()));
+    Optional<String> refusal =
+        core.degradedReason()
+            .or(() -> settings.bootstrap().refusal().map(why -> core.bootstrapVeto().orElse(why)));
+    if (refusal.isPresent()) {
+      callback.accept(new InitOutcome.Refused(refusal.get()));
     } else if (requester != null || core.pendingBootstrap().isPresent()) {
       callback.accept(new InitOutcome.Unavailable("another initialization is in progress"));
     } else {
