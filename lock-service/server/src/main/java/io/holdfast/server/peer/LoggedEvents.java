@@ -46,6 +46,7 @@ final class LoggedEvents extends ForwardingListener<CommandResult> {
   private final Set<PeerId> named;
 
   private Set<PeerId> comparedMembers = Set.of();
+  private Set<PeerId> voters = Set.of();
   private final ListedAddresses addresses;
   private Optional<String> loggedAdvice = Optional.empty();
 
@@ -67,6 +68,14 @@ final class LoggedEvents extends ForwardingListener<CommandResult> {
   @Override
   public void membersChanged(Configuration newest) {
     super.membersChanged(newest);
+    for (PeerId peer : newest.staged()) {
+      if (voters.contains(peer)) {
+        LOG.warn(
+            "{} has returned without its store, and votes again once it has caught up. Next step:"
+                + " unless its disk was replaced, check its data.dir",
+            peer);
+      }
+    }
     compareMembers(newest);
   }
 
@@ -75,6 +84,7 @@ final class LoggedEvents extends ForwardingListener<CommandResult> {
    * and one who adds members that the list must name them.
    */
   void compareMembers(Configuration newest) {
+    voters = newest.voters();
     Set<PeerId> members = newest.members().keySet();
     if (newest.founding() > 0 && !members.equals(named) && !members.equals(comparedMembers)) {
       comparedMembers = members;
@@ -185,7 +195,7 @@ final class LoggedEvents extends ForwardingListener<CommandResult> {
     super.rolledBack(attested);
     LOG.error(
         "the data directory has been rolled back: this peer previously held the"
-            + " log up to {}. A machine snapshot or a copy was restored. The peer will"
+            + " log up to {}. A machine snapshot, a copy or an earlier data.dir is in use. The peer will"
             + " vote again once the leader has brought it up to date. Next step: never"
             + " restore a single peer's disk; start it with an empty data directory",
         attested);

@@ -10,6 +10,7 @@ import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.ListedAddresses;
 import io.holdfast.raft.core.Role;
 import io.holdfast.raft.driver.NodeListener;
+import io.holdfast.raft.membership.MembershipChange;
 import io.holdfast.server.log.LoggedLines;
 import java.util.Arrays;
 import java.util.List;
@@ -77,6 +78,23 @@ class LoggedEventsTest {
         .singleElement()
         .asString()
         .contains("term 2");
+  }
+
+  @Test
+  void aVoterThatReturnsWithoutItsStoreIsNamedOnce() {
+    LoggedEvents events =
+        new LoggedEvents(
+            new PeerId(1), peers(1, 2, 3), new ListedAddresses(List.of(), false), new Deaf());
+    Configuration before = members(1, 2, 3);
+    Configuration joint = before.jointWith(MembershipChange.restage(new PeerId(3)).applyTo(before));
+    events.compareMembers(before);
+
+    List<String> lines =
+        LoggedLines.during(
+            "io.holdfast.raft",
+            () -> List.of(joint, joint.leaveJoint(), before).forEach(events::membersChanged));
+
+    assertThat(lines).singleElement().asString().contains("peer-3 has returned without its store");
   }
 
   private static final class Deaf implements NodeListener<CommandResult> {
