@@ -29,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code holdfast init} against real peers. */
 @Tag("slow")
@@ -59,6 +61,11 @@ class InitTest {
       await("it says why").until(() -> peer.state().detail().contains("run 'holdfast init'"));
     }
     assertThat(run("status", 1).output()).contains("run 'holdfast init'", "leases have expired");
+    assertThat(
+            run(List.of(
+                    "acquire", "a", "--ttl=5s", "-e", plan.peer(1).clientAddress(), "--timeout=8s"))
+                .output())
+        .contains("run 'holdfast init'");
 
     CompletableFuture<Result> rival = CompletableFuture.supplyAsync(() -> run("init", 3));
     List<Result> results = List.of(run("init", 2), rival.join());
@@ -115,6 +122,22 @@ class InitTest {
 
     assertThat(token()).isGreaterThan(token + 1);
     assertThat(admin.openSession(TIMEOUT, "after").session()).isGreaterThan(session);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPeerBesideItsStoreRefuses(boolean join) throws Exception {
+    plan = ClusterPlan.onFreePorts("init", folder, 1).with(plan.settings());
+    start(1);
+    assertThat(run("init", 1).code()).isZero();
+    stop();
+    Path store = plan.peer(1).dataDirectory();
+    start(1, "data.dir=" + store.resolve("data"), "cluster.join=" + join);
+
+    Result refused = run("init", 1);
+
+    assertThat(refused.code()).as(refused.output()).isEqualTo(ExitCodes.REFUSED);
+    assertThat(refused.output()).contains(store + " holds a store");
   }
 
   @Test

@@ -292,7 +292,14 @@ public final class PendingCalls implements CallSink {
   }
 
   private void refuse(Call call, ErrorCode error) {
-    Reply.Failed reply = Refusals.notTaken(error);
+    Reply.Failed reply =
+        context
+            .node()
+            .core()
+            .waitsFor()
+            .filter(why -> error == ErrorCode.NO_LEADER)
+            .map(Refusals::notParticipating)
+            .orElseGet(() -> Refusals.notTaken(error));
     finish(call, reply.withLeader(context.leaderHint()), context.appliedIndex());
   }
 

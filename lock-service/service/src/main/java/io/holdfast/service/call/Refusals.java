@@ -30,6 +30,11 @@ public final class Refusals {
     return Reply.Failed.of(error, message);
   }
 
+  public static Reply.Failed notParticipating(String why) {
+    return Reply.Failed.of(
+        ErrorCode.NO_LEADER, "the request was not applied, because this peer waits: " + why);
+  }
+
   public static Reply.Failed cutOff() {
     return Reply.Failed.of(
         ErrorCode.NO_LEADER,
