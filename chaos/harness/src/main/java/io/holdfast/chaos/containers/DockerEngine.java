@@ -1,17 +1,13 @@
 package io.holdfast.chaos.containers;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
-import com.github.dockerjava.api.model.CpuStatsConfig;
 import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.api.model.Ports;
-import com.github.dockerjava.api.model.Statistics;
-import com.github.dockerjava.api.model.ThrottlingDataConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -24,7 +20,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.ContainerState;
@@ -172,32 +167,6 @@ final class DockerEngine {
                 .flatMap(List::stream)
                 .anyMatch(subnet -> host.equals(subnet.getGateway()));
     return isLocal ? Ports.Binding.bindIp(host) : Ports.Binding.empty();
-  }
-
-  /**
-   * In how many periods the kernel has applied a CPU limit to a container. Takes a second or two.
-   */
-  long limitedPeriods(ContainerState container) throws IOException, InterruptedException {
-    AtomicLong periods = new AtomicLong();
-    try (ResultCallback.Adapter<Statistics> reader =
-        new ResultCallback.Adapter<>() {
-          @Override
-          public void onNext(Statistics sample) {
-            Optional.ofNullable(sample.getCpuStats())
-                .map(CpuStatsConfig::getThrottlingData)
-                .map(ThrottlingDataConfig::getPeriods)
-                .ifPresent(periods::set);
-          }
-        }) {
-      client.statsCmd(container.getContainerId()).withNoStream(true).exec(reader);
-      if (!reader.awaitCompletion(EXEC_PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-        throw new IOException(
-            "Docker sent no statistics within " + EXEC_PATIENCE.toSeconds() + " s");
-      }
-    } catch (DockerException e) {
-      throw refused("statistics", e);
-    }
-    return periods.get();
   }
 
   static boolean isRootless(Info info) {

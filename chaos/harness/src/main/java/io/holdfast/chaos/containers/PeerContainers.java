@@ -278,6 +278,29 @@ public final class PeerContainers {
     return node;
   }
 
+  /**
+   * Whether the kernel has applied a CPU limit to the peer. Docker has no statistics on some hosts,
+   * and the peer's image may have no tools, so another container reads its control group.
+   */
+  boolean hasHadCpuLimit() throws IOException, InterruptedException {
+    String processes = "container:" + node().getContainerId();
+    try (GenericContainer<?> reader =
+        ofRun(idle(Images.tools()), plan)
+            .withCommand("sleep", "infinity")
+            .withNetworkMode("container:" + holder().getContainerId())
+            .withCreateContainerCmdModifier(
+                command ->
+                    command
+                        .getHostConfig()
+                        .withPidMode(processes)
+                        .withCapAdd(Capability.SYS_PTRACE))) {
+      reader.start();
+      String script =
+          "cd /proc/1/root/sys/fs/cgroup && grep -qs '^nr_periods [1-9]' cpu.stat cpu/cpu.stat";
+      return engine.run(reader, "sh", "-c", script).succeeded();
+    }
+  }
+
   /** The container at the peer's disk. */
   GenericContainer<?> disk() {
     return disk.orElseThrow();

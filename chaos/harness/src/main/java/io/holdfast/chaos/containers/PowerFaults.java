@@ -172,7 +172,7 @@ final class PowerFaults {
         () -> {
           for (int peer : targets.peers()) {
             // An idle peer stays below any limit, so throttling cannot be required.
-            if (cluster.engine().limitedPeriods(cluster.containers(peer).node()) == 0) {
+            if (!cluster.containers(peer).hasHadCpuLimit()) {
               throw new NemesisException("slow-cpu: the kernel applied no limit to peer " + peer);
             }
           }
