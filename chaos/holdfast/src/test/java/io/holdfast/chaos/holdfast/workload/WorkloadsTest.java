@@ -112,7 +112,11 @@ class WorkloadsTest {
             .collect(Collectors.joining("\n"));
     Files.writeString(file, part + "\n");
     History history =
-        HistoryReader.readFile(file, ReadOptions.defaults().withTtlUnit(TimeUnit.MILLISECONDS))
+        HistoryReader.readFile(
+                file,
+                ReadOptions.defaults()
+                    .withTtlUnit(TimeUnit.MILLISECONDS)
+                    .withTimeUnit(TimeUnit.NANOSECONDS))
             .history();
     if (judgement instanceof Judgement.ByCheck own) {
       return own.check().violations(history).isEmpty() ? Conclusion.VALID : Conclusion.INVALID;
