@@ -26,6 +26,32 @@ public record Holder(
     boolean cached,
     long keptMillisLeft,
     boolean revoked) {
+  /** A holder that is not revoked. */
+  public Holder(
+      long session,
+      String owner,
+      FencingToken token,
+      AcquireMode mode,
+      long grantedAt,
+      boolean kept,
+      long heldMillis,
+      String client,
+      boolean cached,
+      long keptMillisLeft) {
+    this(
+        session,
+        owner,
+        token,
+        mode,
+        grantedAt,
+        kept,
+        heldMillis,
+        client,
+        cached,
+        keptMillisLeft,
+        false);
+  }
+
   /** A holder without the end of its keep. */
   public Holder(
       long session,
@@ -37,7 +63,7 @@ public record Holder(
       long heldMillis,
       String client,
       boolean cached) {
-    this(session, owner, token, mode, grantedAt, kept, heldMillis, client, cached, 0, false);
+    this(session, owner, token, mode, grantedAt, kept, heldMillis, client, cached, 0);
   }
 
   /** A holder that is not cached. */

@@ -108,6 +108,11 @@ public sealed interface Reply {
    * @param delayMillis as in {@link ForceReleased}; also null after a client's own close
    */
   record SessionClosed(long session, @Nullable Long delayMillis) implements Reply {
+    /** The answer to a client's own close. */
+    public SessionClosed(long session) {
+      this(session, null);
+    }
+
     @Override
     public ReplyKind kind() {
       return ReplyKind.SESSION_CLOSED;
@@ -640,6 +645,11 @@ public sealed interface Reply {
         "freed at once, although the holder may still be working: the delay needs feature level "
             + Feature.REVOCATION_DELAY.level()
             + ", and a peer of the cluster runs an older version";
+
+    /** An answer below {@link Feature#REVOCATION_DELAY}. */
+    public ForceReleased(String lock, int released, boolean repeated) {
+      this(lock, released, repeated, null);
+    }
 
     @Override
     public ReplyKind kind() {

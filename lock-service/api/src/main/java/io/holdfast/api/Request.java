@@ -499,6 +499,31 @@ public sealed interface Request {
       boolean workEnded,
       boolean maxHold)
       implements Request {
+    /** A release that does not say why it is sent. */
+    public Release(
+        long session,
+        @Nullable RequestId requestId,
+        long acknowledgedBelow,
+        String lock,
+        String owner,
+        long token,
+        long keepMillis,
+        @Nullable RunOutcome outcome,
+        @Nullable Integer exitCode) {
+      this(
+          session,
+          requestId,
+          acknowledgedBelow,
+          lock,
+          owner,
+          token,
+          keepMillis,
+          outcome,
+          exitCode,
+          false,
+          false);
+    }
+
     /** A release that reports no exit code. */
     public Release(
         long session,
@@ -509,18 +534,7 @@ public sealed interface Request {
         long token,
         long keepMillis,
         @Nullable RunOutcome outcome) {
-      this(
-          session,
-          requestId,
-          acknowledgedBelow,
-          lock,
-          owner,
-          token,
-          keepMillis,
-          outcome,
-          null,
-          false,
-          false);
+      this(session, requestId, acknowledgedBelow, lock, owner, token, keepMillis, outcome, null);
     }
 
     /** A release that reports no outcome. */
@@ -565,17 +579,7 @@ public sealed interface Request {
     @Override
     public Release withoutRevocationDelay() {
       return new Release(
-          session,
-          requestId,
-          acknowledgedBelow,
-          lock,
-          owner,
-          token,
-          keepMillis,
-          outcome,
-          exitCode,
-          false,
-          false);
+          session, requestId, acknowledgedBelow, lock, owner, token, keepMillis, outcome, exitCode);
     }
 
     @Override
@@ -726,6 +730,11 @@ public sealed interface Request {
    */
   record ForceRelease(String lock, @Nullable RequestId requestId, long token, boolean now)
       implements Request {
+    /** Revokes all holds, with the delay. */
+    public ForceRelease(String lock, @Nullable RequestId requestId) {
+      this(lock, requestId, 0, false);
+    }
+
     /** The token stays: without it, the request could revoke a successor. */
     @Override
     public Request withoutRevocationDelay() {

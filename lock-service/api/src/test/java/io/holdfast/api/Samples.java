@@ -87,8 +87,8 @@ final class Samples {
           new Request.Watch(null, "", 17),
           new Request.Unwatch(3),
           new Request.Cluster(),
-          new Request.ForceRelease("orders/42", null, 0, false),
-          new Request.ForceRelease("orders/42", RequestId.of("f"), 0, false),
+          new Request.ForceRelease("orders/42", null),
+          new Request.ForceRelease("orders/42", RequestId.of("f")),
           new Request.ForceRelease("orders/42", RequestId.of("f"), 7, true),
           new Request.CloseSession(7, true, true),
           new Request.Release(
@@ -110,8 +110,7 @@ final class Samples {
           new Request.Start(7, "jobs/report", 3),
           new Request.RepairJob("jobs/report", 1_780_000_000_000L, RequestId.of("r")),
           new Request.RetireJobs("jobs/", "jobs/a", RequestId.of("r")),
-          new Request.Release(
-              7, null, 0, "jobs/report", "main", 3, 0, RunOutcome.FAILED, -1, false, false),
+          new Request.Release(7, null, 0, "jobs/report", "main", 3, 0, RunOutcome.FAILED, -1),
           new Request.Acquire(
               7,
               0,
@@ -159,7 +158,7 @@ final class Samples {
           new Reply.GrantedAll(List.of(new Grant("a", 1)), 5, 1_000, true, true),
           new Reply.WaitCancelled(
               Reply.CancelOutcome.GRANTED, List.of(new Grant("a", 1)), 9, false),
-          new Reply.SessionClosed(5, null),
+          new Reply.SessionClosed(5),
           new Reply.Attached(5, null),
           new Reply.Attached(5, List.of()),
           new Reply.Attached(5, List.of(new Grant("a", 1), new Grant("b", 7))),
@@ -238,8 +237,8 @@ final class Samples {
                       "p2", null, PeerRole.UNKNOWN, 0, 0, -1, 0, new PeerBuild("1.0", null))),
               null,
               0),
-          new Reply.ForceReleased("orders/42", 2, false, null),
-          new Reply.ForceReleased("orders/42", 2, true, null),
+          new Reply.ForceReleased("orders/42", 2, false),
+          new Reply.ForceReleased("orders/42", 2, true),
           new Reply.Granted("jobs/report", 7, 3, 9, false, null, false, ATTEMPT),
           new Reply.Skipped("jobs/report", DONE, 3, true),
           new Reply.Skipped("jobs/report", new Skip(Skip.Reason.RUNNING, PERIOD, null), 3, false),

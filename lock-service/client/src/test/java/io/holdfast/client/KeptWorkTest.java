@@ -80,7 +80,7 @@ class KeptWorkTest {
     assertThat(script.line().all(Request.CloseSession.class)).isEmpty();
 
     script.line().answer(Request.Release.class, new Reply.Released("x"));
-    script.line().answer(Request.CloseSession.class, new Reply.SessionClosed(Script.SESSION, null));
+    script.line().answer(Request.CloseSession.class, new Reply.SessionClosed(Script.SESSION));
     assertThat(closed).isCompleted();
   }
 
@@ -89,7 +89,7 @@ class KeptWorkTest {
     CompletableFuture<String> unused = workUntilItsRelease();
     CompletableFuture<Void> closed = client.closeAsync();
     script.line().answer(Request.Release.class, Reply.Failed.of(ErrorCode.NOT_HOLDER, "gone"));
-    script.line().answer(Request.CloseSession.class, new Reply.SessionClosed(Script.SESSION, null));
+    script.line().answer(Request.CloseSession.class, new Reply.SessionClosed(Script.SESSION));
     assertThat(closed).isCompleted();
   }
 

@@ -106,7 +106,7 @@ class RunEndTest {
     script.line().answer(Request.CloseSession.class, REFUSED);
     script.advanceMillis(500);
     assertThat(closed).isNotDone();
-    script.line().answer(Request.CloseSession.class, new Reply.SessionClosed(SESSION, null));
+    script.line().answer(Request.CloseSession.class, new Reply.SessionClosed(SESSION));
     assertThat(closed).isCompleted();
   }
 

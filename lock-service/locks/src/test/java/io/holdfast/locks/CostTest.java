@@ -65,7 +65,7 @@ class CostTest {
     for (boolean waits : new boolean[] {false, true}) {
       Random random = new Random(1);
       List<Phase> worst = new ArrayList<>();
-      Finding dearest = new Finding(0, waits, new Command.CloseSession(1, Command.Closing.OWN));
+      Finding dearest = new Finding(0, waits, new Command.CloseSession(1));
       for (int round = 0; round < ROUNDS; round++) {
         List<Phase> candidate = changed(worst, random);
         Finding found = new Run(waits).dearest(candidate);
@@ -133,7 +133,7 @@ class CostTest {
       return found.stream()
           .filter(finding -> finding.waits() == waits)
           .max(Comparator.comparingLong(Finding::steps))
-          .orElse(new Finding(0, waits, new Command.CloseSession(1, Command.Closing.OWN)));
+          .orElse(new Finding(0, waits, new Command.CloseSession(1)));
     }
 
     private void act(Phase phase, int at) {

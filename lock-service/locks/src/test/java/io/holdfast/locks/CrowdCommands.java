@@ -90,7 +90,7 @@ final class CrowdCommands {
       sessions.remove(session);
       return new Command.ExpireSessions(1, List.of(session));
     } else if (dice < 15) {
-      return new Command.ForceRelease("f" + number, lock(), null, false);
+      return new Command.ForceRelease("f" + number, lock());
     } else if (dice < 30 && !machine.timers().timedHolds().isEmpty()) {
       List<HoldRef> due =
           machine.timers().timedHolds().stream().limit(8).map(TimedHold::hold).toList();
@@ -121,9 +121,7 @@ final class CrowdCommands {
     RunOutcome outcome = hold.lock().value().startsWith("job/") ? ran : null;
     long keepMillis = dice == 2 ? 500 : 0;
     return remember(
-        request,
-        new Command.Release(
-            request, hold.lock(), "o", token, keepMillis, outcome, null, false, false));
+        request, new Command.Release(request, hold.lock(), "o", token, keepMillis, outcome, null));
   }
 
   private Command acquire(Request request) {

@@ -73,15 +73,7 @@ class JobRecordsTest {
     void end(RunOutcome outcome, @Nullable Integer exitCode) {
       on.apply(
           new Command.Release(
-              on.next(session),
-              acquire.lock(),
-              "main",
-              grant().token(),
-              0,
-              outcome,
-              exitCode,
-              false,
-              false));
+              on.next(session), acquire.lock(), "main", grant().token(), 0, outcome, exitCode));
       on.close(session);
     }
   }
@@ -115,7 +107,7 @@ class JobRecordsTest {
     Host first = new Host(JOB, claim(1));
     Host slow = new Host(JOB, claim(1));
     first.end(RunOutcome.FAILED, 3);
-    on.apply(new Command.ForceRelease("n", JOB, null, false));
+    on.apply(new Command.ForceRelease("n", JOB));
     assertThat(slow.start()).isInstanceOf(CommandResult.NotHolder.class);
     assertThat(periods(JOB))
         .containsExactly(

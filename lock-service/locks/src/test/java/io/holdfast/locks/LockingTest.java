@@ -229,7 +229,7 @@ class LockingTest {
   void aForcedReleaseHandsOverAndTakesEffectOncePerNonce() {
     m.lock(x, "a");
     m.lock(y, "a");
-    Command force = new Command.ForceRelease("n", LockName.of("a"), null, false);
+    Command force = new Command.ForceRelease("n", LockName.of("a"));
     CommandResult first = m.apply(force);
     assertThat(first).isEqualTo(new CommandResult.ForceReleased(LockName.of("a"), 1));
     assertThat(m.holders("a")).containsExactly(y);

@@ -88,7 +88,7 @@ public final class Machine {
   }
 
   CommandResult close(long session) {
-    return apply(new Command.CloseSession(session, Command.Closing.OWN));
+    return apply(new Command.CloseSession(session));
   }
 
   CommandResult expire(Long... sessions) {

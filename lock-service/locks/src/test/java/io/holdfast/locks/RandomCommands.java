@@ -73,7 +73,7 @@ public final class RandomCommands {
   public Command next(LockStateMachine machine, long term) {
     sessions.removeIf(id -> machine.sessions().find(id).isEmpty() && random.nextInt(20) == 0);
     if (machine.capacity().counts().sessions() > 7) {
-      return new Command.CloseSession(session(), Command.Closing.OWN);
+      return new Command.CloseSession(session());
     }
     if (++count == activatedAt) {
       return new Command.Activate(CommandCodec.LEVEL_MAX);
@@ -240,7 +240,7 @@ public final class RandomCommands {
 
   private Command force(LockStateMachine machine) {
     if (!isActive()) {
-      return new Command.ForceRelease("n" + random.nextInt(30), lock(), null, false);
+      return new Command.ForceRelease("n" + random.nextInt(30), lock());
     }
     LockName lock = lock();
     long last = machine.locks().find(lock).map(view -> view.lastToken()).orElse(0L);

@@ -238,7 +238,7 @@ class ResponseMemoryTest {
     long before = on.machine.capacity().usage("app").bytes();
     CommandResult.Granted grant = (CommandResult.Granted) on.apply(replica.acquire(2));
 
-    on.apply(new Command.ForceRelease("nonce", grant.lock(), null, false));
+    on.apply(new Command.ForceRelease("nonce", grant.lock()));
 
     assertThat(on.machine.sessions().lostHolds(replica.session).holds()).hasSize(1);
     assertThat(on.machine.capacity().usage("app").bytes()).isEqualTo(before);

@@ -163,10 +163,10 @@ class RetentionTest {
   @Test
   void anOldForcedReleaseDoesNotTakeTheLockFromALaterHolder() {
     activate(4);
-    Command force = new Command.ForceRelease("first", LockName.of("a"), null, false);
+    Command force = new Command.ForceRelease("first", LockName.of("a"));
     m.apply(force);
     for (int count = 0; count < 1_000; count++) {
-      m.apply(new Command.ForceRelease("n" + count, LockName.of("b"), null, false));
+      m.apply(new Command.ForceRelease("n" + count, LockName.of("b")));
     }
     m.lock(session, "a");
     otherKeys(0);
@@ -181,7 +181,7 @@ class RetentionTest {
     otherKeys(WINDOW);
     assertThat(m.acquire(key("k"), "a", AcquireMode.shared()))
         .isInstanceOf(CommandResult.Granted.class);
-    m.apply(new Command.ForceRelease("n", LockName.of("a"), null, false));
+    m.apply(new Command.ForceRelease("n", LockName.of("a")));
     assertThat(m.machine.sessions().lostHolds(session).holds()).isEmpty();
   }
 
@@ -192,7 +192,7 @@ class RetentionTest {
     m.apply(
         new Command.Acquire(
             m.next(session), LockName.of("b"), "o", AcquireMode.exclusive(), 0, 1, null));
-    m.apply(new Command.ForceRelease("n", LockName.of("a"), null, false));
+    m.apply(new Command.ForceRelease("n", LockName.of("a")));
     m.apply(new Command.EndHolds(1, List.of(new HoldRef(LockName.of("b"), new FencingToken(1)))));
     otherKeys(0);
     LostHold expired = new LostHold("b", 1, Revocation.HOLD_EXPIRED);
@@ -208,7 +208,7 @@ class RetentionTest {
     for (int count = 0; count < Limits.LOST_HOLDS_MAX + 3; count++) {
       m.acquire(session, "a", AcquireMode.shared());
     }
-    m.apply(new Command.ForceRelease("n", LockName.of("a"), null, false));
+    m.apply(new Command.ForceRelease("n", LockName.of("a")));
     otherKeys(0);
     LostHolds lost = m.machine.sessions().lostHolds(session);
     assertThat(lost.holds())

@@ -105,8 +105,7 @@ class WalkCostTest {
 
     private void change(Change change, int at) {
       switch (change) {
-        case CLOSE_SESSIONS ->
-            counter.apply(new Command.CloseSession(sessions.get(at), Command.Closing.OWN));
+        case CLOSE_SESSIONS -> counter.apply(new Command.CloseSession(sessions.get(at)));
         case RELEASE_LOCKS -> release(at);
         case REPLACE_LOCKS -> {
           release(at);

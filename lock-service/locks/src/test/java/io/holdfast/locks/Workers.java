@@ -215,7 +215,7 @@ final class Workers {
         apply(new Command.Release(request, held.grant().lock(), name, held.grant().token()));
         if ((identity == Identity.SESSION_PER_ACQUIRE || identity == Identity.JOB)
             && holds.stream().noneMatch(it -> it.session() == held.session())) {
-          apply(new Command.CloseSession(held.session(), Command.Closing.OWN));
+          apply(new Command.CloseSession(held.session()));
         }
         after(random.nextInt(3), this::release);
       } else if (--runsLeft > 0) {

@@ -27,8 +27,7 @@ class EndedGrantsTest {
 
   private void force(String lock) {
     other.call(
-        Reply.ForceReleased.class,
-        new Request.ForceRelease(lock, RequestId.of("f-" + lock), 0, false));
+        Reply.ForceReleased.class, new Request.ForceRelease(lock, RequestId.of("f-" + lock)));
   }
 
   @Test

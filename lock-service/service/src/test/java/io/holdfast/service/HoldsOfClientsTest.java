@@ -241,12 +241,11 @@ public class HoldsOfClientsTest {
     client.call(Reply.Granted.class, acquire(session, 1, "a/f", 0));
     client.call(Reply.Granted.class, acquire(session, 2, "b/f", 0));
     RequestId id = RequestId.of("emergency-1");
-    Reply first =
-        client.await(client.sendAs("adm-a", new Request.ForceRelease("a/f", id, 0, false)));
+    Reply first = client.await(client.sendAs("adm-a", new Request.ForceRelease("a/f", id)));
     assertThat(first).isEqualTo(new Reply.ForceReleased("a/f", 1, false, 60_000L));
-    assertThat(client.await(client.sendAs("adm-a", new Request.ForceRelease("a/f", id, 0, false))))
+    assertThat(client.await(client.sendAs("adm-a", new Request.ForceRelease("a/f", id))))
         .isEqualTo(new Reply.ForceReleased("a/f", 1, true, 60_000L));
-    assertThat(client.await(client.sendAs("adm-b", new Request.ForceRelease("b/f", id, 0, false))))
+    assertThat(client.await(client.sendAs("adm-b", new Request.ForceRelease("b/f", id))))
         .isEqualTo(new Reply.ForceReleased("b/f", 1, false, 60_000L));
   }
 

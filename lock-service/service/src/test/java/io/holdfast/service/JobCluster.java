@@ -90,9 +90,7 @@ final class JobCluster {
             run.token(),
             0,
             exitCode == 0 ? RunOutcome.SUCCEEDED : RunOutcome.FAILED,
-            exitCode,
-            false,
-            false));
+            exitCode));
   }
 
   Reply.JobPage list(String after, int max, JobFilter filter) {

@@ -111,7 +111,7 @@ class JobServiceTest {
       peers.client.call(
           Reply.Started.class, new Request.Start(peers.session, "job", grant.token()));
     }
-    peers.client.call(Reply.class, new Request.ForceRelease("job", null, 0, false));
+    peers.client.call(Reply.class, new Request.ForceRelease("job", null));
 
     assertThat(peers.client.call(Reply.class, peers.acquire("job", atMostOnce)))
         .isInstanceOf(counts ? Reply.Skipped.class : Reply.Granted.class);

@@ -522,7 +522,7 @@ class PeerServiceTest {
       long first = after.send(new Request.Attach(revoked));
       long second = after.send(new Request.Attach(closed));
       cluster.world.runMillis(seed % 3);
-      operator.send(new Request.ForceRelease("x", null, 0, false));
+      operator.send(new Request.ForceRelease("x", null));
       operator.send(new Request.CloseSession(closed));
       Reply attached = after.await(first);
       Reply ended = after.await(second);

@@ -553,7 +553,7 @@ public final class SessionCore {
   void closeNow(Completion<Reply> completion) {
     if (state != State.OPEN) {
       end(Loss.CLOSED, CLOSED);
-      completion.succeeded(new Reply.SessionClosed(Math.max(1, id), null));
+      completion.succeeded(new Reply.SessionClosed(Math.max(1, id)));
       return;
     }
     SessionClosing closing =

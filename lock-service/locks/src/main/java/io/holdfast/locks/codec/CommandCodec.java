@@ -433,14 +433,14 @@ public final class CommandCodec {
     return Feature.REVOCATION_DELAY.isIn(level)
         ? new Command.CloseSession(
             session, in.flag("now") ? Command.Closing.NOW : Command.Closing.DELAYED)
-        : new Command.CloseSession(session, Command.Closing.OWN);
+        : new Command.CloseSession(session);
   }
 
   private static Command forceRelease(int level, WireReader in) {
     String nonce = in.text("nonce", Command.NONCE_BYTES_MAX);
     LockName lock = Fields.lock(in);
     if (!Feature.REVOCATION_DELAY.isIn(level)) {
-      return new Command.ForceRelease(nonce, lock, null, false);
+      return new Command.ForceRelease(nonce, lock);
     }
     long token = in.number("token");
     return new Command.ForceRelease(

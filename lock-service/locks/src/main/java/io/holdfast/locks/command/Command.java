@@ -148,6 +148,10 @@ public sealed interface Command {
 
   /** Ends a session: its holds end and its waits are withdrawn in this step. */
   record CloseSession(long session, Closing closing) implements Command {
+    public CloseSession(long session) {
+      this(session, Closing.OWN);
+    }
+
     public CloseSession {
       requireSession(session);
     }
@@ -400,8 +404,19 @@ public sealed interface Command {
         String owner,
         FencingToken token,
         long keepMillis,
+        @Nullable RunOutcome outcome,
+        @Nullable Integer exitCode) {
+      this(request, lock, owner, token, keepMillis, outcome, exitCode, false, false);
+    }
+
+    public Release(
+        Request request,
+        LockName lock,
+        String owner,
+        FencingToken token,
+        long keepMillis,
         @Nullable RunOutcome outcome) {
-      this(request, lock, owner, token, keepMillis, outcome, null, false, false);
+      this(request, lock, owner, token, keepMillis, outcome, null);
     }
 
     public Release(
@@ -571,6 +586,11 @@ public sealed interface Command {
    */
   record ForceRelease(String nonce, LockName lock, @Nullable FencingToken token, boolean delayed)
       implements Command {
+    /** Frees the lock at once. */
+    public ForceRelease(String nonce, LockName lock) {
+      this(nonce, lock, null, false);
+    }
+
     public ForceRelease {
       Names.requireText("nonce", nonce, 1, NONCE_BYTES_MAX);
     }

@@ -143,7 +143,7 @@ class CodecTest {
 
   @Test
   void aNumberInALongerFormIsRefused() {
-    byte[] close = CommandCodec.encode(new Command.CloseSession(5, Command.Closing.OWN));
+    byte[] close = CommandCodec.encode(new Command.CloseSession(5));
     byte[] longer = {close[0], close[1], (byte) 0x85, 0};
     assertThatThrownBy(() -> CommandCodec.decode(longer))
         .hasMessageContaining("more bytes than it needs");
@@ -159,7 +159,7 @@ class CodecTest {
   @Test
   void whatANewerVersionWroteIsNeverPassedOver() {
     LockStateMachine machine = new LockStateMachine();
-    byte[] command = CommandCodec.encode(new Command.CloseSession(5, Command.Closing.OWN));
+    byte[] command = CommandCodec.encode(new Command.CloseSession(5));
     int newer = CommandCodec.LEVEL_MAX + 1;
     command[0] = (byte) (1 + newer);
     assertThatThrownBy(() -> machine.apply(new EntryId(1, 1), command))

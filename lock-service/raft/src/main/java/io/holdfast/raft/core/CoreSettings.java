@@ -23,6 +23,28 @@ public record CoreSettings(
     boolean foundsWithoutSilentOnes,
     ListedAddresses listed,
     BootstrapMode bootstrap) {
+  /** A peer that bootstraps with an empty log. */
+  public CoreSettings(
+      PeerId self,
+      Configuration initialConfiguration,
+      Timing timing,
+      ReplicationLimits limits,
+      long retainedEntries,
+      int featureLevel,
+      boolean foundsWithoutSilentOnes,
+      ListedAddresses listed) {
+    this(
+        self,
+        initialConfiguration,
+        timing,
+        limits,
+        retainedEntries,
+        featureLevel,
+        foundsWithoutSilentOnes,
+        listed,
+        BootstrapMode.FROM_EMPTY_LOG);
+  }
+
   /** A peer that takes all addresses from its log. */
   public CoreSettings(
       PeerId self,
@@ -40,7 +62,6 @@ public record CoreSettings(
         retainedEntries,
         featureLevel,
         foundsWithoutSilentOnes,
-        ListedAddresses.NONE,
-        BootstrapMode.FROM_EMPTY_LOG);
+        ListedAddresses.NONE);
   }
 }

@@ -43,6 +43,52 @@ public record RaftNodeSettings(
     }
   }
 
+  /** A peer that bootstraps with an empty log. */
+  public RaftNodeSettings(
+      PeerId self,
+      Configuration initialConfiguration,
+      Timing timing,
+      ReplicationLimits replication,
+      NodeLimits limits,
+      SnapshotPolicy snapshots,
+      int featureLevel,
+      boolean foundsWithoutSilentOnes,
+      ListedAddresses listed) {
+    this(
+        self,
+        initialConfiguration,
+        timing,
+        replication,
+        limits,
+        snapshots,
+        featureLevel,
+        foundsWithoutSilentOnes,
+        listed,
+        BootstrapPolicy.EMPTY_LOG);
+  }
+
+  /** A peer that takes all addresses from its log. */
+  public RaftNodeSettings(
+      PeerId self,
+      Configuration initialConfiguration,
+      Timing timing,
+      ReplicationLimits replication,
+      NodeLimits limits,
+      SnapshotPolicy snapshots,
+      int featureLevel,
+      boolean foundsWithoutSilentOnes) {
+    this(
+        self,
+        initialConfiguration,
+        timing,
+        replication,
+        limits,
+        snapshots,
+        featureLevel,
+        foundsWithoutSilentOnes,
+        ListedAddresses.NONE);
+  }
+
   public static RaftNodeSettings defaults(PeerId self, Configuration initialConfiguration) {
     return new RaftNodeSettings(
         self,
@@ -52,9 +98,7 @@ public record RaftNodeSettings(
         NodeLimits.DEFAULT,
         SnapshotPolicy.DEFAULT,
         FEATURE_LEVEL,
-        false,
-        ListedAddresses.NONE,
-        BootstrapPolicy.EMPTY_LOG);
+        false);
   }
 
   /** The part that the core needs. */

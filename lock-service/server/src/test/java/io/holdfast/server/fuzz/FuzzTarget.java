@@ -244,7 +244,7 @@ enum FuzzTarget implements FuzzSubject {
         new Command.Acquire(request(4), LockName.of("b"), "main", AcquireMode.shared(), 0),
         new Command.Release(request(5), LockName.of("b"), "main", new FencingToken(1)),
         new Command.OpenSession("m", 10_000, "", ""),
-        new Command.CloseSession(7, Command.Closing.OWN));
+        new Command.CloseSession(7));
   }
 
   private static byte[] snapshot() {

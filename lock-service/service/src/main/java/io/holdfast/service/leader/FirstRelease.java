@@ -39,8 +39,7 @@ final class FirstRelease {
   /** The command in the form that the log needs now. */
   Command worded(Call call, Command meant) {
     if (meant instanceof Command.ForceRelease force) {
-      Command.ForceRelease former =
-          new Command.ForceRelease(formerNonce(call), force.lock(), null, false);
+      Command.ForceRelease former = new Command.ForceRelease(formerNonce(call), force.lock());
       boolean isFree =
           !Feature.SEPARATE_HOLDS.isIn(machine.level())
               && !isUsed(force.nonce())

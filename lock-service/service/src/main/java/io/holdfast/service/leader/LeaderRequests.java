@@ -469,7 +469,7 @@ public final class LeaderRequests {
     }
     proposeDeferred();
     if (!acquires.hasAnyOf(acquire.session())) {
-      proposeOwn(new Command.CloseSession(acquire.session(), Command.Closing.OWN), failure -> {});
+      proposeOwn(new Command.CloseSession(acquire.session()), failure -> {});
     }
   }
 

@@ -121,13 +121,13 @@ class FirstReleaseTest {
   void aForcedReleaseIsStoredUnderTheKeyOfAnOldLeaderAndItsRetrySparesTheNextHolder() {
     start(true, false);
     client.call(Reply.Granted.class, acquire(one, 1, "a", 0));
-    client.call(Reply.ForceReleased.class, new Request.ForceRelease("a", EMERGENCY, 0, false));
+    client.call(Reply.ForceReleased.class, new Request.ForceRelease("a", EMERGENCY));
     client.call(Reply.Granted.class, acquire(other, 1, "a", 0));
 
     assertThat(cluster.leader().machine().olderPeers().forcedBefore("emergency"))
         .contains(new CommandResult.ForceReleased(LockName.of("a"), 1));
-    assertThat(client.call(new Request.ForceRelease("a", EMERGENCY, 0, false)))
-        .isEqualTo(new Reply.ForceReleased("a", 1, true, null));
+    assertThat(client.call(new Request.ForceRelease("a", EMERGENCY)))
+        .isEqualTo(new Reply.ForceReleased("a", 1, true));
     assertThat(ownersOf("a")).hasSize(1);
   }
 
@@ -138,19 +138,13 @@ class FirstReleaseTest {
     client.call(Reply.Granted.class, acquire(one, 1, "a", 0));
     client.call(Reply.Granted.class, acquire(one, 2, "b", 0));
     List<Long> sent =
-        locks.stream()
-            .map(lock -> client.send(new Request.ForceRelease(lock, EMERGENCY, 0, false)))
-            .toList();
+        locks.stream().map(lock -> client.send(new Request.ForceRelease(lock, EMERGENCY))).toList();
 
     assertThat(sent.stream().map(client::await))
         .containsExactly(
-            new Reply.ForceReleased("a", 1, false, null),
-            new Reply.ForceReleased("b", 1, false, null));
-    assertThat(
-            locks.stream()
-                .map(lock -> client.call(new Request.ForceRelease(lock, EMERGENCY, 0, false))))
+            new Reply.ForceReleased("a", 1, false), new Reply.ForceReleased("b", 1, false));
+    assertThat(locks.stream().map(lock -> client.call(new Request.ForceRelease(lock, EMERGENCY))))
         .containsExactly(
-            new Reply.ForceReleased("a", 1, true, null),
-            new Reply.ForceReleased("b", 1, true, null));
+            new Reply.ForceReleased("a", 1, true), new Reply.ForceReleased("b", 1, true));
   }
 }

@@ -41,7 +41,7 @@ final class Responses {
   static List<Reply> afterEnd(SessionModel session, Request request) {
     Reply expired = failed(ErrorCode.SESSION_EXPIRED);
     return session.closed && request instanceof Request.CloseSession
-        ? List.of(expired, new Reply.SessionClosed(session.id, null))
+        ? List.of(expired, new Reply.SessionClosed(session.id))
         : List.of(expired);
   }
 
@@ -217,7 +217,7 @@ final class Responses {
     } else if (reply instanceof Reply.Published it) {
       return new Reply.Published(it.lock(), true);
     } else if (reply instanceof Reply.ForceReleased it) {
-      return new Reply.ForceReleased(it.lock(), it.released(), true, null);
+      return new Reply.ForceReleased(it.lock(), it.released(), true);
     } else if (reply instanceof Reply.Resized it) {
       return new Reply.Resized(
           it.lock(), it.limit(), it.previousLimit(), it.cancelledWaits(), true);

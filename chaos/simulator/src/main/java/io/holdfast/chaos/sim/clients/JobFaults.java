@@ -45,7 +45,7 @@ final class JobFaults {
       // Not counted: a restored cluster remembers the ids of the old one.
       RequestId id = RequestId.of("force-job-" + random.nextLong());
       new OneShotCalls(clients.world(), cluster, cluster.tenancy().administrator(), random)
-          .insist(new Request.ForceRelease(lock, id, 0, false), reply -> {});
+          .insist(new Request.ForceRelease(lock, id), reply -> {});
     }
   }
 

@@ -179,7 +179,7 @@ final class LoopbackPeer implements AutoCloseable {
       return new Reply.Attached(attach.session(), null);
     }
     if (request instanceof Request.CloseSession close) {
-      return new Reply.SessionClosed(close.session(), null);
+      return new Reply.SessionClosed(close.session());
     }
     return new Reply.Checked(true, 1, List.of());
   }
