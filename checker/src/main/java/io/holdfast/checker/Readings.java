@@ -33,10 +33,8 @@ final class Readings {
 
   private static final int SECOND_CHECK_FACTOR = 4;
 
-  private static final String PAIRS =
-      "%s if pairs are [key value] (--independent), but %s if pairs are values of one object (--no-independent)";
-  private static final String NAMES =
-      "%s if the arguments name the locks (--independent), but %s if there is one lock (--no-independent)";
+  private static final String AMBIGUITY =
+      "%s if %s (--independent), but %s if %s (--no-independent)";
 
   private final Model<?> model;
   private final Deadline deadline;
@@ -56,9 +54,12 @@ final class Readings {
   Judgement judge(Review review) {
     if (!review.leavesPairsOpen()) {
       Judgement one = judgeOne(review);
-      return review.leavesLockNamesOpen(one.verdict().conclusion())
-          ? judgeSplit(review).map(split -> compare(one, split, NAMES)).orElse(one)
-          : one;
+      return review
+          .openLockNames(one.verdict().conclusion())
+          .flatMap(
+              names ->
+                  judgeSplit(review).map(split -> compare(one, "there is one lock", split, names)))
+          .orElse(one);
     }
     Judgement whole;
     try {
@@ -67,7 +68,11 @@ final class Readings {
       // A user's model has no other way to reject values of a shape that it was not written for.
       return judgeSplit(review).orElseThrow(() -> noValues);
     }
-    return judgeSplit(review).map(split -> compare(whole, split, PAIRS)).orElse(whole);
+    return judgeSplit(review)
+        .map(
+            split ->
+                compare(whole, "pairs are values of one object", split, "pairs are [key value]"))
+        .orElse(whole);
   }
 
   /** Empty if the model makes no sense of the values with keys taken from them. */
@@ -83,7 +88,8 @@ final class Readings {
     }
   }
 
-  private static Judgement compare(Judgement whole, Judgement split, String ambiguity) {
+  private static Judgement compare(
+      Judgement whole, String ifWhole, Judgement split, String ifSplit) {
     Conclusion ofWhole = whole.verdict().conclusion();
     Conclusion ofSplit = split.verdict().conclusion();
     if (ofWhole == ofSplit) {
@@ -95,7 +101,8 @@ final class Readings {
     Judgement worse = ofWhole.and(ofSplit) == ofWhole ? whole : split;
     return worse.verdict().conclusion() == Conclusion.UNKNOWN
         ? worse
-        : worse.ambiguous(ambiguity.formatted(inWords(ofSplit), inWords(ofWhole)));
+        : worse.ambiguous(
+            AMBIGUITY.formatted(inWords(ofSplit), ifSplit, inWords(ofWhole), ifWhole));
   }
 
   private static String inWords(Conclusion conclusion) {
@@ -119,7 +126,7 @@ final class Readings {
         && check.apply(form, coarse.history(), deadline.sooner(time.toNanos())).conclusion()
             != Conclusion.INVALID) {
       return declared.ambiguous(
-          "not linearizable if the times are nanoseconds, but the file states no unit, and leases depend on it; pass --time-unit ns, or us, ms or s");
+          "not linearizable if the times are nanoseconds, but then a call took less than a microsecond; pass --time-unit with their unit: ns, us, ms or s");
     }
     Review certain = review;
     Judgement shown = declared;

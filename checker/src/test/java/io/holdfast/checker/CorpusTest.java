@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.checker.definition.EveryOrder;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.HistoryReader;
-import io.holdfast.checker.input.ReadOptions;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.verdict.Conclusion;
@@ -22,7 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -48,9 +47,7 @@ class CorpusTest {
   private static void judge(Path file) {
     List<String> name = List.of(file.getFileName().toString().split("\\.", -1));
     Model<?> model = Models.named(name.get(0));
-    History history =
-        HistoryReader.readFile(file, ReadOptions.defaults().withTimeUnit(TimeUnit.NANOSECONDS))
-            .history();
+    History history = HistoryReader.read(file, Optional.empty()).history();
     for (boolean forcedOrder : new boolean[] {true, false}) {
       CheckOptions options = CheckOptions.defaults().withThreads(1).withForcedOrder(forcedOrder);
       Verdict verdict = new LinearizabilityChecker(options).check(model, history);

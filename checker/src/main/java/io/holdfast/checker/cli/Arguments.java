@@ -124,8 +124,8 @@ final class Arguments {
       names = "--time-unit",
       paramLabel = "UNIT",
       description =
-          "Unit of the history's times, unless the file names it: ns, us, ms or s. Leases need"
-              + " it, except in Jepsen's formats.")
+          "Unit of the history's times, unless the file names it: ns, us, ms or s. Default ns"
+              + " in events; leased-lock needs it for records.")
   @Nullable String timeUnit;
 
   @Option(

@@ -54,9 +54,13 @@ final class Arrangement {
     return pairs.isOpen();
   }
 
-  /** What may name the locks, unless the options say so. Call it after {@link #named}. */
+  /**
+   * What may name the locks, unless a builder or the options say so. Call it after {@link #named}.
+   */
   Optional<LockNames> openLockNames() {
-    return options.independent().isPresent() ? Optional.empty() : LockNames.in(draft, recorded);
+    return recording.format == null || options.independent().isPresent()
+        ? Optional.empty()
+        : LockNames.in(draft, recorded);
   }
 
   /**

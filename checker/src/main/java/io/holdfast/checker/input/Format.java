@@ -37,14 +37,6 @@ public enum Format {
     return explanation;
   }
 
-  /** Whether only Jepsen writes it, so that its times are nanoseconds. */
-  boolean hasNanoseconds() {
-    return switch (this) {
-      case EDN, JEPSEN_LOG, KV_LOG, JEPSEN_TEXT -> true;
-      case JSON_LINES, JSON_ARRAY, CSV -> false;
-    };
-  }
-
   /** The format of this name. */
   public static Optional<Format> named(String name) {
     for (Format format : values()) {

@@ -5,10 +5,9 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
-import io.holdfast.checker.meaning.LockFields;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,9 +19,12 @@ import org.jspecify.annotations.Nullable;
  * it, it varies, it is not the client's own name, and only what was requested is released.
  *
  * @param field its field in the arguments; {@code null} for the whole argument
- * @param isShared whether two clients use one name, so that it is no label of a request
  */
-record LockNames(@Nullable Object field, boolean isShared) {
+record LockNames(@Nullable Object field) {
+  /** Only the first of these that an argument has counts: a name beside a lock is its owner's. */
+  private static final List<String> FIELDS =
+      List.of("lock", "lockname", "resource", "object", "key", "name");
+
   /**
    * Looks for them.
    *
@@ -33,28 +35,29 @@ record LockNames(@Nullable Object field, boolean isShared) {
     if (draft.size() == 0 || !draft.keys().equals(List.of(""))) {
       return Optional.empty();
     }
-    return draft.input(0) instanceof Map<?, ?> first
-        ? first.keySet().stream()
-            .filter(it -> !LockFields.isName(String.valueOf(it)) && !"owner".equals(it))
-            .flatMap(it -> in(draft, recorded, it).stream())
-            .findFirst()
-        : in(draft, recorded, null);
+    if (!(draft.input(0) instanceof Map<?, ?> first)) {
+      return in(draft, recorded, null);
+    }
+    return FIELDS.stream()
+        .<Object>flatMap(name -> first.keySet().stream().filter(it -> letters(it).equals(name)))
+        .findFirst()
+        .flatMap(it -> in(draft, recorded, it));
+  }
+
+  private static String letters(@Nullable Object field) {
+    return String.valueOf(field).toLowerCase(Locale.ROOT).replaceAll("[_-]", "");
   }
 
   private static Optional<LockNames> in(Draft draft, History recorded, @Nullable Object field) {
-    Map<String, Long> firstClients = new HashMap<>();
     Set<String> requested = new HashSet<>();
     Set<String> released = new HashSet<>();
-    boolean isShared = false;
     boolean namesClients = true;
     for (int id = 0; id < draft.size(); id++) {
       String name = nameIn(draft.input(id), field);
       if (name == null) {
         return Optional.empty();
       }
-      long client = recorded.process(id);
-      isShared |= firstClients.computeIfAbsent(name, first -> client) != client;
-      namesClients &= name.equals(recorded.processName(client));
+      namesClients &= name.equals(recorded.processName(recorded.process(id)));
       String function = draft.function(id);
       if (function.equals("acquire") || function.equals("tryAcquire")) {
         requested.add(name);
@@ -64,7 +67,7 @@ record LockNames(@Nullable Object field, boolean isShared) {
     }
     boolean namesModes = Set.of("shared", "exclusive").containsAll(requested);
     return requested.size() > 1 && requested.containsAll(released) && !namesClients && !namesModes
-        ? Optional.of(new LockNames(field, isShared))
+        ? Optional.of(new LockNames(field))
         : Optional.empty();
   }
 
@@ -73,6 +76,18 @@ record LockNames(@Nullable Object field, boolean isShared) {
     return part == null || part instanceof List || part instanceof Map || part instanceof LockValue
         ? null
         : String.valueOf(PlainValues.of(part));
+  }
+
+  /** Whether they may as well be the names of owners, as all may but a field called lock. */
+  boolean mayBeOwners() {
+    return !letters(field).startsWith("lock");
+  }
+
+  /** The claim that they are the locks' names, for a message. */
+  String claim() {
+    return field == null
+        ? "the arguments name the locks"
+        : "the field " + field + " names the locks";
   }
 
   /** Makes the names keys. A bare one is then neither an argument nor a result. */

@@ -227,19 +227,23 @@ public final class Review {
   }
 
   /**
-   * Whether this conclusion may rest on taking the operations for those of one lock, although their
-   * arguments may name several. Labels that no two clients share put only a violation in doubt.
+   * What may name several locks, as a clause, if this conclusion may rest on taking them for one.
+   * Arguments that may be owners put only a violation in doubt.
    */
-  public boolean leavesLockNamesOpen(Conclusion conclusion) {
-    return lockNames != null && (lockNames.isShared() || conclusion == Conclusion.INVALID);
+  public Optional<String> openLockNames(Conclusion conclusion) {
+    return Optional.ofNullable(lockNames)
+        .filter(it -> conclusion == Conclusion.INVALID || !it.mayBeOwners())
+        .map(LockNames::claim);
   }
 
   /**
-   * The reading in which leases end soonest, if the unit of the times is only assumed. What is
-   * valid in nanoseconds is valid in every unit.
+   * The reading in which leases end soonest, if the times of events contradict their default unit:
+   * in nanoseconds, a completed call took less than a microsecond. What is valid in nanoseconds is
+   * valid in every unit.
    */
   public Optional<Review> inCoarsestTimeUnit() {
-    if (assumesTimeUnit()) {
+    if (assumesTimeUnit()
+        && IntStream.range(0, history.size()).anyMatch(this::tookUnderAMicrosecond)) {
       for (TimeUnit unit :
           List.of(TimeUnit.SECONDS, TimeUnit.MILLISECONDS, TimeUnit.MICROSECONDS)) {
         try {
@@ -256,9 +260,15 @@ public final class Review {
     return interpretation != null
         && interpretation.hasLeases()
         && recording.format != null
-        && !recording.format.hasNanoseconds()
         && !recording.records
         && options.timeUnit().isEmpty();
+  }
+
+  private boolean tookUnderAMicrosecond(int id) {
+    History recorded = recording.history;
+    return recorded.outcome(id) != Outcome.UNKNOWN
+        && recorded.returnedNanos(id) - recorded.invokedNanos(id)
+            < TimeUnit.MICROSECONDS.toNanos(1);
   }
 
   /** A recorded field that lets another model allow more holders, and that this one ignores. */
@@ -403,6 +413,12 @@ public final class Review {
               }
             });
     of.unusedFields().forEach(field -> notes.add(Note.Kind.UNUSED_FIELDS, 0, field));
+    if (assumesTimeUnit()) {
+      notes.add(
+          Note.Kind.TIMES,
+          0,
+          "the time of an event is in nanoseconds; --time-unit states another unit");
+    }
     if (of.hasFences()) {
       notes.add(Note.Kind.FENCES, 0);
     }

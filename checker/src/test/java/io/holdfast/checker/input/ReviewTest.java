@@ -57,6 +57,19 @@ class ReviewTest {
   private record Point(int x) {}
 
   @Test
+  void theArgumentsOfABuildersOperationsNameNoLocks() {
+    for (int client = 1; client <= 2; client++) {
+      builder.invoke(client, "acquire", "", "node " + client, now++);
+      builder.ok(client, null, now++);
+    }
+
+    assertThat(
+            new LinearizabilityChecker(CheckOptions.defaults())
+                .judge(Models.named("mutex"), builder.build()))
+        .matches(it -> it.stands() && it.verdict().conclusion() == INVALID);
+  }
+
+  @Test
   void valuesAreComparedByTheirContent() {
     assertThat(reads(new byte[] {1, 2}, new byte[] {1, 2})).isEqualTo(VALID);
     assertThat(reads(new byte[] {1, 2}, new byte[] {2, 1})).isEqualTo(INVALID);
