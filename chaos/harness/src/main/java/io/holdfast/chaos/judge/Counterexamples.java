@@ -90,22 +90,41 @@ final class Counterexamples {
       if (partition.evidence() instanceof Evidence.Counterexample why
           && why.accused() >= 0
           && violations.size() < keptMax) {
-        Narrator narrator = new Narrator(model, history).inferring(why.inferred());
-        IntFunction<Call> call = id -> call(narrator, why, id);
-        violations.add(
-            new Violation(
-                partition.key(),
-                why.violation().title(),
-                why.summary(),
-                operations(why).mapToObj(call).toList(),
-                Arrays.stream(decisivePair(why)).mapToObj(call).toList(),
-                new LockStory(history)
-                    .marks(why).stream()
-                        .map(it -> new Event(it.function(), it.detail(), it.timeNanos() / 1e6))
-                        .toList()));
+        violations.add(told(model, partition.key(), why));
       }
     }
     return violations;
+  }
+
+  /** Promises and suspensions are judged by a violation, so it outlasts a failure of its words. */
+  private Violation told(Model<?> model, String key, Evidence.Counterexample why) {
+    try {
+      Narrator narrator = new Narrator(model, history).inferring(why.inferred());
+      List<Event> marks =
+          new LockStory(history)
+              .marks(why).stream()
+                  .map(it -> new Event(it.function(), it.detail(), it.timeNanos() / 1e6))
+                  .toList();
+      return violation(key, why, id -> narrator.brief(id) + claim(why, id), marks);
+    } catch (RuntimeException | AssertionError | StackOverflowError untold) {
+      return violation(
+          key,
+          why,
+          id -> history.recordedFunction(id) + " (not described: " + untold + ")",
+          List.of());
+    }
+  }
+
+  private Violation violation(
+      String key, Evidence.Counterexample why, IntFunction<String> words, List<Event> marks) {
+    IntFunction<Call> call = id -> call(words.apply(id), id);
+    return new Violation(
+        key,
+        why.violation().title(),
+        why.summary(),
+        operations(why).mapToObj(call).toList(),
+        Arrays.stream(decisivePair(why)).mapToObj(call).toList(),
+        marks);
   }
 
   /** Those of the explanation, with the decisive pair last. */
@@ -162,9 +181,9 @@ final class Counterexamples {
         : "";
   }
 
-  private Call call(Narrator narrator, Evidence.Counterexample why, int id) {
+  private Call call(String text, int id) {
     return new Call(
-        narrator.brief(id) + claim(why, id),
+        text,
         history.invokedNanos(id) / 1e6,
         history.outcome(id) == Outcome.UNKNOWN ? -1 : history.returnedNanos(id) / 1e6,
         peers.get(id),
