@@ -355,6 +355,15 @@ public final class SystemFile implements SystemUnderTest {
     return ready.passes(peer, endpoint, port);
   }
 
+  /** The kernel accepts connections for a paused server, and a sidecar may answer for it. */
+  @Override
+  public boolean readyNeedsResponse() {
+    Field probe = root.get("ready");
+    return (probe.get("http").isGiven() || probe.get("expect").isGiven())
+        && !probe.get("run").isGiven()
+        && !probe.get("port").isGiven();
+  }
+
   @Override
   public Optional<PeerStatus> status(int peer, String endpoint) {
     if (installed.isPresent()) {

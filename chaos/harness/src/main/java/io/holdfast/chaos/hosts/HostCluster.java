@@ -183,7 +183,7 @@ final class HostCluster implements ClusterUnderTest {
 
   @Override
   public void pause(int peer) throws IOException, InterruptedException {
-    service(peer).pause();
+    service(peer).pause(system.readyNeedsResponse());
   }
 
   @Override

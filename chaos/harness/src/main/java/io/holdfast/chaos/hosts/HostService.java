@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * The server on one host. Each action returns once the kernel shows its effect. One fault at a time
  * may use it; any thread may call {@link #condition}.
  *
- * <p>A fault counts only if it hits the peer's server. The processes of {@code find} are that if
- * they {@linkplain ServerSockets listen on its port}, or else if a fault of theirs alone makes the
- * probe {@code ready} fail.
+ * <p>A fault counts only if it hits the peer's server, so the probe {@code ready} must fail under
+ * it. Processes that {@linkplain ServerSockets listen on the peer's port} are excused only from a
+ * probe that cannot notice a pause: their host may not be the one that the clients reach.
  */
 final class HostService {
   /** Each look costs a connection, so the interval is a multiple of its duration, within limits. */
@@ -88,8 +88,11 @@ final class HostService {
   /** Whether the peer has been ready since the harness last started it. */
   private volatile boolean wasReady;
 
-  /** Whether {@code find} has been shown to print the peer's server. */
-  private volatile boolean isServer;
+  /** Whether the processes of {@code find} have been seen to listen on the peer's port. */
+  private volatile boolean listens;
+
+  /** Whether a fault has made the ready peer fail its probe. */
+  private volatile boolean wasSilenced;
 
   private final AtomicBoolean startWorks;
 
@@ -118,7 +121,7 @@ final class HostService {
         "the check that the user of 'shell' may signal " + server.main(),
         Scripts.maySignal(server.identities()));
     program = server.main().program();
-    isServer = sockets.belongTo(server, shell);
+    listens = sockets.belongTo(server, shell);
   }
 
   /** Reports the ends of the running server and its successors from now on. */
@@ -298,57 +301,75 @@ final class HostService {
   void kill() throws IOException, InterruptedException {
     Server server = server();
     Scripts.Fault kill = Scripts.kill(service, server.identities());
-    if (!needsProbe(server)) {
-      down = end("the kill", kill, () -> {});
+    String what = "the kill";
+    if (!needsProbe(server, false)) {
+      Step check =
+          output -> {
+            await(EnumSet.of(Condition.DOWN), what, output);
+            demandNotReady(server, what);
+          };
+      down = end(what, kill, check);
       return;
     }
     down =
         end(
-            "the kill",
+            what,
             Scripts.killAlone(service, server.identities()),
-            () -> {
-              demandNotReady(server, "the kill");
-              shell.run("the kill", kill.make());
+            output -> {
+              demandNotReady(server, what);
+              wasSilenced = true;
+              shell.run(what, kill.make());
             });
   }
 
   void stop() throws IOException, InterruptedException {
     String what = "the command 'stop'";
     Optional<Server> server = look();
-    Step proof = server.isPresent() ? proof(server.get(), Condition.DOWN, what) : () -> {};
+    Step proof =
+        server.isPresent() && needsProbe(server.get(), true)
+            ? proof(server.get(), Condition.DOWN, what)
+            : output -> {};
     down = end(what, Scripts.stop(service), proof);
   }
 
-  /** A peer that is not ready before a fault shows nothing by it, so a later one is probed. */
-  private boolean needsProbe(Server server) throws IOException, InterruptedException {
-    if (!isServer) {
-      isServer = sockets.belongTo(server, shell);
+  /**
+   * One proof is enough, because the probe's timeout lengthens a fault. A peer that is not ready
+   * before a fault shows nothing by it, so a later one is probed.
+   */
+  private boolean needsProbe(Server server, boolean evenIfItListens)
+      throws IOException, InterruptedException {
+    if (wasSilenced) {
+      return false;
     }
-    return !isServer && isReady.getAsBoolean();
+    listens = listens || sockets.belongTo(server, shell);
+    return (evenIfItListens || !listens) && isReady.getAsBoolean();
   }
 
-  /** What must follow a fault that is about to be made. */
-  private Step proof(Server server, Condition leaves, String what)
-      throws IOException, InterruptedException {
-    if (!needsProbe(server)) {
-      return () -> {};
-    }
-    return () -> {
-      await(EnumSet.of(leaves), what, "");
+  private Step proof(Server server, Condition leaves, String what) {
+    return output -> {
+      await(EnumSet.of(leaves), what, output);
       demandNotReady(server, what);
+      wasSilenced = true;
     };
   }
 
   private void demandNotReady(Server server, String what) throws IOException, InterruptedException {
     if (Readiness.catchMoment(
             READY_FAILS_WITHIN, () -> Optional.of(isReady.getAsBoolean()).filter(ready -> !ready))
-        .isEmpty()) {
-      throw wrongFind(
-          ("matched %s, which is not seen to listen on any of the ports %s, and the peer stayed ready after %s."
-                  + " Correct 'find'; if that is the server, give 'ready' a request that only the server answers")
-              .formatted(server.main(), sockets.ports(), what));
+        .isPresent()) {
+      return;
     }
-    isServer = true;
+    throw wrongFind(
+        ("matched %s, which %s one of the ports %s, but the peer stayed ready after %s. %s;"
+                + " if that is the server, give 'ready' a request that only the server answers")
+            .formatted(
+                server.main(),
+                listens ? "listens on" : "is not seen to listen on",
+                sockets.ports(),
+                what,
+                listens
+                    ? "Make 'shell', 'address' and 'endpoint' lead to the same server"
+                    : "Correct 'find'"));
   }
 
   private Guard end(String what, Scripts.Fault fault, Step then)
@@ -383,14 +404,18 @@ final class HostService {
     await(EnumSet.of(Condition.DOWN), "the command 'stop'", "");
   }
 
-  void pause() throws IOException, InterruptedException {
+  void pause(boolean readyNeedsResponse) throws IOException, InterruptedException {
     Server server = server();
-    Step proof = proof(server, Condition.PAUSED, "the pause");
+    Step proof =
+        needsProbe(server, readyNeedsResponse)
+            ? proof(server, Condition.PAUSED, "the pause")
+            : output -> {};
     paused = strike("the pause", Scripts.pause(server.identities()), proof, Condition.PAUSED);
   }
 
+  /** What follows a fault, given the output of its script. */
   private interface Step {
-    void run() throws IOException, InterruptedException;
+    void run(String output) throws IOException, InterruptedException;
   }
 
   private Guard strike(String what, Scripts.Fault fault, Step then, Condition leaves)
@@ -403,7 +428,7 @@ final class HostService {
       looking.unlock();
     }
     try {
-      then.run();
+      then.run(guard.output());
       await(EnumSet.of(leaves), what, guard.output());
       return guard;
     } catch (IOException e) {

@@ -53,6 +53,11 @@ public interface SystemUnderTest {
     return isReady(endpoint);
   }
 
+  /** Whether {@link #isReady} needs a response from the server, and so fails while it is paused. */
+  default boolean readyNeedsResponse() {
+    return false;
+  }
+
   /**
    * The service's version, by which reports and trends identify a run. Empty means the commit of
    * this class. Called once for each run.

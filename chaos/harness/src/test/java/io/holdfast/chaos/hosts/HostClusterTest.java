@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpServer;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Exit;
@@ -19,6 +20,7 @@ import io.holdfast.chaos.nemesis.Readiness;
 import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.nemesis.Scope;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -91,7 +93,7 @@ class HostClusterTest {
 
   @AfterEach
   void endServers() throws IOException {
-    for (String name : List.of("1/pid", "2/pid", "1/parent", "1/server", "1/worker")) {
+    for (String name : List.of("1/pid", "2/pid", "1/parent", "1/server", "1/worker", "1/web")) {
       Path file = folder.resolve("it's " + name);
       if (Files.exists(file)) {
         ProcessHandle.of(Long.parseLong(Files.readString(file).strip()))
@@ -419,10 +421,11 @@ class HostClusterTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"cat server", "cat parent"})
-  void processThatListensOrHasSuchADescendantIsTheServerWhateverTheProbeSays(String find)
+  void processThatListensOrHasSuchADescendantIsTheServerAlthoughTheProbeMissesAPause(String find)
       throws Exception {
     startListener(find);
     descriptor.put("start", "kill $(cat parent); rm port; python3 listener.py &");
+    descriptor.putObject("ready").put("run", "grep -q ') [RSDT] ' /proc/$(cat it*1/server)/stat");
     try (ClusterUnderTest cluster = testbed("pause", "kill").create(1, folder, List.of())) {
       cluster.startAll(PATIENCE);
 
@@ -460,6 +463,66 @@ class HostClusterTest {
       assertThatIOException()
           .isThrownBy(() -> cluster.kill(1))
           .withMessageContaining("stayed ready after the kill");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kill", "pause", "rolling-restart"})
+  void faultOfAListenerFailsIfTheEndpointLeadsToAnotherInstance(String fault) throws Exception {
+    startListener("cat server");
+    descriptor.put("stop", "kill $(cat server) $(cat worker)").put("start", "true");
+    descriptor.putObject("ready").put("http", "/");
+    HttpServer other = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    other.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, -1);
+          exchange.close();
+        });
+    other.start();
+    ((ObjectNode) descriptor.get("hosts").get(0))
+        .put("endpoint", "127.0.0.1:" + other.getAddress().getPort());
+    try (ClusterUnderTest cluster = testbed(fault).create(1, folder, List.of())) {
+      cluster.startAll(PATIENCE);
+
+      assertThatIOException()
+          .isThrownBy(
+              () -> {
+                switch (fault) {
+                  case "kill" -> cluster.kill(1);
+                  case "pause" -> cluster.pause(1);
+                  default -> cluster.stop(1);
+                }
+              })
+          .withMessageContainingAll("stayed ready after", "lead to the same server");
+    } finally {
+      other.stop(0);
+    }
+  }
+
+  @Test
+  void pauseOfAListenerThatSilencesTheProbeCounts() throws Exception {
+    startListener("cat web");
+    Files.writeString(
+        first.resolve("web.py"),
+        """
+        import http.server as h, os, pathlib, signal
+        server = h.HTTPServer(("127.0.0.1", 0), h.SimpleHTTPRequestHandler)
+        pathlib.Path("web").write_text(str(os.getpid()))
+        pathlib.Path("new").write_text(str(server.server_port))
+        os.rename("new", "web-port")
+        signal.alarm(300)
+        server.serve_forever()""");
+    shell().run("the web server", Scripts.command("python3 web.py &"));
+    await(() -> Files.exists(first.resolve("web-port")));
+    descriptor.put("port", Integer.parseInt(Files.readString(first.resolve("web-port"))));
+    descriptor.putObject("ready").put("http", "/");
+    try (ClusterUnderTest cluster = testbed("pause").create(1, folder, List.of())) {
+      cluster.startAll(PATIENCE);
+
+      cluster.pause(1);
+
+      assertThat(cluster.condition(1)).isEqualTo(Condition.PAUSED);
     }
   }
 
