@@ -112,11 +112,7 @@ class WorkloadsTest {
             .collect(Collectors.joining("\n"));
     Files.writeString(file, part + "\n");
     History history =
-        HistoryReader.readFile(
-                file,
-                ReadOptions.defaults()
-                    .withTtlUnit(TimeUnit.MILLISECONDS)
-                    .withTimeUnit(TimeUnit.NANOSECONDS))
+        HistoryReader.readFile(file, ReadOptions.defaults().withTtlUnit(TimeUnit.MILLISECONDS))
             .history();
     if (judgement instanceof Judgement.ByCheck own) {
       return own.check().violations(history).isEmpty() ? Conclusion.VALID : Conclusion.INVALID;
