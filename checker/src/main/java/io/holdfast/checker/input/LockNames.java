@@ -23,7 +23,19 @@ import org.jspecify.annotations.Nullable;
 record LockNames(@Nullable Object field) {
   /** Only the first of these that an argument has counts: a name beside a lock is its owner's. */
   private static final List<String> FIELDS =
-      List.of("lock", "lockname", "resource", "object", "key", "name");
+      List.of(
+          "lock",
+          "lockname",
+          "lockid",
+          "lockkey",
+          "lockpath",
+          "resource",
+          "resourcename",
+          "resourceid",
+          "object",
+          "path",
+          "key",
+          "name");
 
   /**
    * Looks for them.
