@@ -359,7 +359,7 @@ public final class SystemFile implements SystemUnderTest {
   @Override
   public boolean readyNeedsResponse() {
     Field probe = root.get("ready");
-    return (probe.get("http").isGiven() || probe.get("expect").isGiven())
+    return Stream.of("http", "send", "expect").anyMatch(it -> probe.get(it).isGiven())
         && !probe.get("run").isGiven()
         && !probe.get("port").isGiven();
   }
