@@ -70,6 +70,7 @@ final class ManyHolds {
   private final Set<String> unqueued = new HashSet<>();
 
   private BooleanSupplier roundHadFault = () -> true;
+  private boolean roundHadMany;
   private int rounds;
 
   /** Each control has a new name, or a library that leaks every lock would refuse it too. */
@@ -97,6 +98,7 @@ final class ManyHolds {
   private CompletableFuture<Void> round() {
     int round = rounds++;
     unqueued.clear();
+    roundHadMany = false;
     roundHadFault = context.recorder().watchForFaults();
     List<Own> holds = new ArrayList<>();
     CallControl.of(owner.driver()).shareNewThread();
@@ -127,9 +129,8 @@ final class ManyHolds {
                       it.hold().retain();
                       holds.add(new Own(caller, it));
                       unqueued.add(lock);
-                      if (holds.stream().filter(ManyHolds::isValid).count() >= HOLDS_MIN) {
-                        scenes.played(CallKind.MANY_LOCKS);
-                      }
+                      roundHadMany |=
+                          holds.stream().filter(ManyHolds::isValid).count() >= HOLDS_MIN;
                       return acquire(holds, count, sinceNanos);
                     }));
   }
@@ -176,6 +177,12 @@ final class ManyHolds {
       LockMark.MANY_HOLDS.record(context.recorder(), own.held().hold().lock(), clause);
       chain = chain.thenCompose(done -> own.caller().giveBack(own.held()));
     }
+    if (!holds.isEmpty()) {
+      // On a slow machine, the others may expire before the rival asks, which hides a lost release.
+      String last = holds.get(holds.size() - 1).held().hold().lock();
+      unchecked.remove(last);
+      unchecked.addFirst(last);
+    }
     return chain;
   }
 
@@ -188,6 +195,7 @@ final class ManyHolds {
     return (rival.mayQueue() && unqueued.contains(lock)
             ? askBesideAControl(lock, REFUSALS_MIN)
             : scenes.acquire(rival, lock, Duration.ZERO))
+        .thenApply(this::tried)
         .thenCompose(held -> held.isPresent() ? completedFuture(held) : scenes.obtain(rival, lock))
         .thenCompose(
             held ->
@@ -197,6 +205,14 @@ final class ManyHolds {
                       unchecked.remove();
                       return rival.giveBack(it).thenCompose(done -> check());
                     }));
+  }
+
+  /** A round shows nothing before the rival has asked for one of its locks. */
+  private Optional<Held> tried(Optional<Held> held) {
+    if (roundHadMany) {
+      scenes.played(CallKind.MANY_LOCKS);
+    }
+    return held;
   }
 
   /**
