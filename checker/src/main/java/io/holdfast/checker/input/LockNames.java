@@ -26,16 +26,16 @@ record LockNames(@Nullable Object field) {
       List.of(
           "lock",
           "lockname",
-          "lockid",
           "lockkey",
           "lockpath",
           "resource",
           "resourcename",
           "resourceid",
           "object",
-          "path",
           "key",
-          "name");
+          "lockid", // may identify one acquisition
+          "name",
+          "path");
 
   /**
    * Looks for them.
