@@ -20,6 +20,7 @@ import io.holdfast.chaos.nemesis.Readiness;
 import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.nemesis.Scope;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -472,7 +473,8 @@ class HostClusterTest {
     startListener("cat server");
     descriptor.put("stop", "kill $(cat server) $(cat worker)").put("start", "true");
     descriptor.putObject("ready").put("http", "/");
-    HttpServer other = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer other =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     other.createContext(
         "/",
         exchange -> {
