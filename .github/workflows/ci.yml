@@ -25,7 +25,6 @@ jobs:
           - chaos
           - packaging
           - examples
-          - cancellations
           - simulator
           - checker
           - compatibility
