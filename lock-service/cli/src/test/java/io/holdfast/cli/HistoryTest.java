@@ -23,8 +23,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -100,7 +102,16 @@ class HistoryTest {
     assertThat(history(1, lock))
         .containsPattern("(?m)^4 +\\S+Z +\\S+Z +maximum hold +" + slow + " +main +slow$")
         .containsPattern("(?m)^7 +\\S+Z +- +still held ")
-        .containsPattern("This peer remembers events from log index 1, \\S+Z\\.");
+        .doesNotContain("missing");
+    assertThat(holds.findValuesAsText("waitedMillis")).hasSize(7).startsWith("0", "0");
+    assertThat(holds.get(2).path("waitedMillis").asLong()).as("until the expiry").isPositive();
+    assertThat(tokensOf(history(2, lock, "--json", "--since", "1h", "--limit", "2")))
+        .containsExactly("6", "7");
+    String inThirdHold =
+        Instant.parse(holds.get(1).path("endedAt").asText()).plusMillis(1).toString();
+    assertThat(tokensOf(history(3, lock, "--json", "--since", inThirdHold))).startsWith("3");
+    assertThat(history(1, lock, "--until", "1h"))
+        .contains("No hold of orders/42 is on record for that time.");
     assertRecords("leaseLost", holds);
     await("the forced release")
         .until(
@@ -118,7 +129,7 @@ class HistoryTest {
   }
 
   @Test
-  void aHistoryIsLongerThanOnePageAndAWatchHasTheSameDetails() throws Exception {
+  void aWatchHasTheSameDetailsAsTheHistory() throws Exception {
     List<LockChange> changes = new CopyOnWriteArrayList<>();
     try (HoldfastClient client =
         HoldfastClient.builder()
@@ -150,6 +161,22 @@ class HistoryTest {
                 first.owner(),
                 1,
                 Optional.empty()));
+  }
+
+  @Test
+  void theCommandPagesThroughALongHistory() throws Exception {
+    try (HoldfastClient client = HoldfastClient.connect(cluster.plan().clientAddresses().get(0))) {
+      for (int round = 0; round < 11; round++) {
+        Stream.generate(() -> client.lock("paged").shared().acquireAsync())
+            .limit(100)
+            .map(it -> it.thenCompose(Lease::releaseAsync))
+            .toList()
+            .forEach(CompletableFuture::join);
+      }
+    }
+
+    assertThat(awaitSameHoldsOnEveryPeer("paged", 1_100).findValuesAsText("cause")).hasSize(1_100);
+    assertThat(history(1, "paged", "--limit", "1099")).contains("There are earlier holds");
   }
 
   @Test
@@ -191,6 +218,10 @@ class HistoryTest {
     RunningCommand command = new RunningCommand(line);
     assertThat(command.awaitExit()).as(command.output()).isZero();
     return command.output();
+  }
+
+  private static List<String> tokensOf(String output) throws Exception {
+    return JSON.readTree(output).findValuesAsText("token");
   }
 
   private static JsonNode holdsAt(int peer, String lock) throws Exception {

@@ -15,6 +15,7 @@ import io.holdfast.server.backup.BackupRestore;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.config.PeerList;
+import io.holdfast.server.history.HistorySettings;
 import io.holdfast.server.peer.PeerSettings;
 import io.holdfast.server.storage.StorageSettings;
 import io.holdfast.server.transport.LinkFilter;
@@ -57,7 +58,16 @@ final class PeerConfiguration {
             .withAuthority(authority, config.get(ConfigKeys.LIMIT_SHARE_PERCENT))
             .withTraces(traces),
         storage().withCare(care()),
-        transport(epoch).withFilter(filter));
+        transport(epoch).withFilter(filter),
+        history(),
+        PeerSettings.DEFAULT_STOP_MILLIS_MAX);
+  }
+
+  /** The history leaves space for a whole log, and stops well before the disk counts as full. */
+  private HistorySettings history() {
+    return new HistorySettings(
+        config.get(ConfigKeys.HISTORY_MAX_BYTES),
+        2 * (snapshotLogBytes() + Shortages.DISK_BYTES_MIN));
   }
 
   /** Where this peer keeps its data. */

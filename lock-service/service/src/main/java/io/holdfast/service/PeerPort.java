@@ -7,6 +7,8 @@ import io.holdfast.service.admission.PeerState;
 import io.holdfast.service.backup.BackupSink;
 import io.holdfast.service.call.ClientChannel;
 import io.holdfast.service.events.PastEvents;
+import io.holdfast.service.history.HistoryPage;
+import io.holdfast.service.history.HistoryQuery;
 import io.holdfast.service.metrics.Minute;
 import java.util.List;
 import java.util.Optional;
@@ -88,6 +90,14 @@ public interface PeerPort {
    * @return false if the peer has too much to do; then the taker is not called
    */
   boolean pastEvents(String lock, long before, Consumer<PastEvents> taker);
+
+  /**
+   * Reads a page of a lock's history.
+   *
+   * @param taker is given the page, on any thread; it must return at once
+   * @return false if the peer has too much to do; then the taker is not called
+   */
+  boolean history(HistoryQuery query, Consumer<HistoryPage> taker);
 
   /** The state of the peer. */
   PeerState state();

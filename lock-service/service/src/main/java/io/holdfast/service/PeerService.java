@@ -13,6 +13,7 @@ import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.command.CommandResult;
 import io.holdfast.locks.command.LimitsInForce;
 import io.holdfast.locks.command.LockEvent;
+import io.holdfast.locks.command.LockName;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;
@@ -41,6 +42,7 @@ import io.holdfast.service.events.PastEvents;
 import io.holdfast.service.forward.Forwarder;
 import io.holdfast.service.forward.HealingProbe;
 import io.holdfast.service.forward.PeerBuilds;
+import io.holdfast.service.history.HoldFeed;
 import io.holdfast.service.leader.LeaderRequests;
 import io.holdfast.service.leader.Timers;
 import io.holdfast.service.metrics.Minute;
@@ -83,6 +85,7 @@ public final class PeerService implements EventLoop {
   private final Queries queries;
   private final PeerBuilds builds;
   private final ClientEvents events;
+  private final HoldFeed holds;
   private final Backups backups;
   private final Digests digests;
   private final PeerObserver observer;
@@ -131,6 +134,7 @@ public final class PeerService implements EventLoop {
     this.admission = new Admission(context, calls, events, forwarder);
     this.observer =
         new PeerObserver(context.metrics(), machine, settings, sizes, context::millisSince);
+    this.holds = new HoldFeed(context);
     this.digests = new Digests(context);
     this.backups = new Backups(context, (asker, request) -> accept(asker, "", 1, request));
   }
@@ -184,6 +188,20 @@ public final class PeerService implements EventLoop {
    */
   public boolean pastEvents(String lock, long before, Consumer<PastEvents> taker) {
     return context.node().execute(() -> taker.accept(events.past(lock, before, PAST_EVENTS_MAX)));
+  }
+
+  /** See {@link HoldFeed#recordWith}. */
+  public void recordHolds(Consumer<HoldFeed.Slice> recorder) {
+    holds.recordWith(recorder);
+  }
+
+  /**
+   * Looks up the holds of a lock for its history. Any thread.
+   *
+   * @return false when the loop takes no more; otherwise the taker is called on the loop
+   */
+  public boolean openHolds(LockName lock, Consumer<HoldFeed.OpenHolds> taker) {
+    return context.node().execute(() -> taker.accept(holds.openHolds(lock)));
   }
 
   /** The state of the peer. Any thread. */
@@ -407,6 +425,7 @@ public final class PeerService implements EventLoop {
       events.sendAway(leaving);
     }
     connections.flush();
+    holds.flush();
     state = admission.state();
     knowsLeader = context.leader() != null;
     if (context.nowNanos() - measuredNanos >= MEASURE_EVERY_NANOS) {
@@ -677,6 +696,7 @@ public final class PeerService implements EventLoop {
     private void lookAgain(long index) {
       timers.reread();
       events.lookAgain(index);
+      holds.skipTo(index);
       calls.tries().reviewAll();
     }
 
@@ -690,6 +710,7 @@ public final class PeerService implements EventLoop {
       events.tellSessions(event);
       calls.tries().event(event);
       events.tellWatchers(event, cause);
+      holds.event(event, cause);
     }
   }
 }

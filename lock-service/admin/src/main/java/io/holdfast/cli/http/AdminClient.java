@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -400,18 +401,30 @@ public final class AdminClient {
     return get(HttpApi.lockPath(lock), Reply.LockState.class);
   }
 
-  /** As the responding peer has it, which needs no leader. */
-  public Reply.LockState staleLock(String lock) throws InterruptedException {
-    return get(HttpApi.lockPath(lock) + "?stale=true", Reply.LockState.class).reply();
-  }
-
   /**
-   * @param before only events below this log index; 0 for the newest
+   * A page of the holds that overlap a range of time. Null leaves that end of the range open.
+   *
+   * @param cursor that of the page before; null for the first
    */
-  public RecentEvents recentEvents(String lock, long before) throws InterruptedException {
-    String path =
-        "/v1/recent/" + HttpApi.encodeName(lock) + (before == 0 ? "" : "?before=" + before);
-    return get(path, RecentEvents.class).reply();
+  public Response<LockHistory> history(
+      String lock, @Nullable Instant since, @Nullable Instant until, @Nullable String cursor)
+      throws InterruptedException {
+    String query =
+        "?max=1000"
+            + (since == null ? "" : "&since=" + since)
+            + (until == null ? "" : "&until=" + until)
+            + (cursor == null ? "" : "&cursor=" + HttpApi.encode(cursor));
+    try {
+      return get("/v1/history/" + HttpApi.encodeName(lock) + query, LockHistory.class);
+    } catch (Problem problem) {
+      if (!problem.code().equals(ErrorCode.NOT_FOUND.wireName()) || lock.isEmpty()) {
+        throw problem;
+      }
+      throw new Problem(
+          Problem.Kind.REFUSED,
+          "the peer runs an older version without a history of holds; pass an upgraded peer with"
+              + " --endpoints");
+    }
   }
 
   /** The reply is {@link Reply.Granted}, {@link Reply.Busy} or {@link Reply.Queued}. */

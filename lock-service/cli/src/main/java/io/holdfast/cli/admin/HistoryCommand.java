@@ -1,43 +1,52 @@
 package io.holdfast.cli.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.api.Lengths;
+import io.holdfast.api.Times;
 import io.holdfast.cli.common.Connection;
 import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.common.Table;
+import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.HttpApi;
-import io.holdfast.cli.http.RecentEvents;
+import io.holdfast.cli.http.LockHistory;
+import io.holdfast.cli.http.Response;
 import java.io.PrintWriter;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast history}: who held a lock, and why each hold ended. */
 @Command(
     name = "history",
-    description = "List the recent holds of a lock: who had it, when, and why each hold ended.",
+    description = "List the holds of a lock: who had it, when, and why each hold ended.",
     footer = {
       "",
       "Holds are listed in the order of their tokens. Times are in UTC, by the clock of the leader of"
           + " that moment. A hold ends as released, session expired, session closed, maximum hold or"
-          + " forced. What an older peer does not report is shown as unknown.",
+          + " forced.",
       "",
-      "The history comes from one peer's memory, which all locks share, and the last line says how far"
-          + " back that reaches. For older losses, see the audit trail and 'Why a lease was"
-          + " lost' in docs/troubleshooting.md. Requires the read permission on the lock.",
+      "Each peer keeps its own history. Holds that were released within a second are only in its"
+          + " memory, and all others on its disk. The last lines say what may be missing; another"
+          + " peer may have it. Requires the read permission on the lock.",
       "",
-      "Example:",
-      "  holdfast history orders/42"
+      "Examples:",
+      "  holdfast history orders/42",
+      "  holdfast history deploy/prod --since 1d --until 8h"
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the arguments
 public final class HistoryCommand implements Callable<Integer> {
@@ -55,6 +64,27 @@ public final class HistoryCommand implements Callable<Integer> {
   private String lock;
 
   @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description =
+          "Only holds that had not ended by then: a time with its offset, such as"
+              + " 2026-03-29T01:00:00Z, or how long ago, such as 12h.")
+  private @Nullable String since;
+
+  @Option(
+      names = "--until",
+      paramLabel = "TIME",
+      description = "Only holds that had begun by then.")
+  private @Nullable String until;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "50000",
+      description = "List only the latest N holds. Default: ${DEFAULT-VALUE}.")
+  private int limit;
+
+  @Option(
       names = "--json",
       description = "Print one JSON object, without the fields that are unknown.")
   private boolean json;
@@ -62,73 +92,109 @@ public final class HistoryCommand implements Callable<Integer> {
   private final DateTimeFormatter withMillis =
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
 
+  /** By token. */
+  private final Map<Long, Response<LockHistory.Hold>> holds = new TreeMap<>();
+
+  /** By message, which every page repeats. */
+  private final Map<String, JsonNode> missing = new LinkedHashMap<>();
+
   @Override
   public Integer call() throws InterruptedException {
-    LockHistory history = LockHistory.read(connection.admin(), lock);
+    Instant now = Instant.now();
+    Instant from = instant("--since", since, now);
+    Instant to = instant("--until", until, now);
+    if (from != null && to != null && from.isAfter(to)) {
+      throw misuse("--since is " + from + ", which is later than --until, " + to);
+    }
+    if (limit < 1) {
+      throw misuse("--limit is " + limit + "; it must be 1 or more");
+    }
+    boolean more = read(from, to);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(HttpApi.text(asJson(history)));
+      ObjectNode all = HttpApi.object().put("lock", lock).put("more", more);
+      all.putArray("holds").addAll(holds.values().stream().map(Response::body).toList());
+      all.putArray("missing").addAll(missing.values());
+      out.println(HttpApi.text(all));
       return ExitCodes.OK;
     }
-    if (history.holds().isEmpty()) {
-      out.println("No hold of " + lock + " is remembered.");
+    if (holds.isEmpty()) {
+      out.println(
+          "No hold of "
+              + lock
+              + " is on record"
+              + (from == null && to == null ? "." : " for that time."));
     } else {
-      asTable(history).print(out);
+      asTable().print(out);
     }
-    out.println(reach(history));
+    if (more) {
+      out.println("There are earlier holds; use --until, or raise --limit.");
+    }
+    missing.keySet().forEach(out::println);
     return ExitCodes.OK;
   }
 
-  private Table asTable(LockHistory history) {
+  /** Returns whether the limit has left holds out. */
+  private boolean read(@Nullable Instant from, @Nullable Instant to) throws InterruptedException {
+    AdminClient admin = connection.admin();
+    String cursor = null;
+    do {
+      Response<LockHistory> response = admin.history(lock, from, to, cursor);
+      LockHistory page = response.reply();
+      for (int i = 0; i < page.missing().size(); i++) {
+        missing.put(page.missing().get(i).message(), response.body().path("missing").path(i));
+      }
+      for (int i = 0; i < page.holds().size(); i++) {
+        if (holds.size() == limit) {
+          return true;
+        }
+        LockHistory.Hold hold = page.holds().get(i);
+        holds.put(hold.token(), new Response<>(hold, response.body().path("holds").path(i)));
+      }
+      cursor = page.next();
+    } while (cursor != null);
+    return false;
+  }
+
+  private @Nullable Instant instant(String option, @Nullable String text, Instant now) {
+    try {
+      return text == null
+          ? null
+          : Lengths.parse(text)
+              .map(now::minus)
+              .orElseGet(() -> Instant.ofEpochMilli(Times.instantMillis(option, text)));
+    } catch (IllegalArgumentException | DateTimeException | ArithmeticException invalid) {
+      throw misuse(
+          option
+              + " is '"
+              + text
+              + "'; it must be a time with its offset, such as 2026-03-29T01:00:00Z, or how long"
+              + " ago, such as 12h");
+    }
+  }
+
+  private ParameterException misuse(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+
+  private Table asTable() {
     Table table = new Table("TOKEN", "GRANTED", "ENDED", "WHY", "SESSION", "OWNER", "CLIENT");
-    for (LockHistory.Hold hold : history.holds()) {
+    for (Response<LockHistory.Hold> row : holds.values()) {
+      LockHistory.Hold hold = row.reply();
       String cause = hold.cause();
       table.row(
-          hold.token,
-          hold.grant == null ? "earlier" : shown(hold.grant.time()),
-          hold.end == null ? "-" : shown(hold.end.time()),
+          hold.token(),
+          shown(hold.grantedAt()),
+          cause == null ? "-" : shown(hold.endedAt()),
           cause == null ? "still held" : CAUSES.getOrDefault(cause, cause),
-          hold.session,
-          hold.owner,
-          Objects.requireNonNullElse(hold.client, UNKNOWN));
+          hold.session(),
+          hold.owner(),
+          Objects.requireNonNullElse(hold.client(), UNKNOWN));
     }
     return table;
   }
 
   private String shown(@Nullable String time) {
     return time == null ? UNKNOWN : withMillis.format(Instant.parse(time));
-  }
-
-  private String reach(LockHistory history) {
-    if (history.firstIndex() == null) {
-      return "This peer runs an older version, which reports at most 200 events of a lock.";
-    }
-    String since = history.firstTime() == null ? "" : ", " + shown(history.firstTime());
-    return "This peer remembers events from log index " + history.firstIndex() + since + ".";
-  }
-
-  private ObjectNode asJson(LockHistory history) {
-    ObjectNode all = HttpApi.object().put("lock", lock);
-    all.put("firstIndex", history.firstIndex()).put("firstTime", history.firstTime());
-    ArrayNode rows = withoutNulls(all).putArray("holds");
-    for (LockHistory.Hold hold : history.holds()) {
-      ObjectNode row = rows.addObject().put("token", hold.token).put("session", hold.session);
-      row.put("owner", hold.owner).put("client", hold.client);
-      put(row, "granted", hold.grant);
-      put(row, "ended", hold.end);
-      withoutNulls(row.put("cause", hold.cause()));
-    }
-    return all;
-  }
-
-  private static void put(ObjectNode row, String name, RecentEvents.@Nullable Event event) {
-    if (event != null) {
-      row.put(name + "At", event.time()).put(name + "Index", event.index());
-    }
-  }
-
-  private static ObjectNode withoutNulls(ObjectNode object) {
-    object.properties().removeIf(field -> field.getValue().isNull());
-    return object;
   }
 }

@@ -14,6 +14,7 @@ import io.holdfast.api.Limits;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.Limit;
 import io.holdfast.raft.driver.SnapshotPolicy;
+import io.holdfast.server.history.HistorySettings;
 import io.holdfast.service.settings.PeerServiceSettings;
 import io.holdfast.service.settings.PeriodSettings;
 import java.nio.file.Path;
@@ -118,6 +119,13 @@ public final class ConfigKeys {
           DAY_MILLIS,
           "Interval at which a running peer rereads its files and replaces damaged ones from"
               + " memory. 0 turns this off.");
+  public static final ConfigKey<Long> HISTORY_MAX_BYTES =
+      defaulted(
+          "history.max-bytes",
+          wholeNumber(HistorySettings.BYTES_MIN, HistorySettings.BYTES_MAX),
+          HistorySettings.DEFAULT.bytesMax(),
+          "Space in `data.dir` for the history of holds. At least a third of it holds records, of"
+              + " about 200 bytes per hold.");
 
   public static final ConfigKey<String> CLIENT_BIND_HOST =
       optional(

@@ -14,6 +14,7 @@ import io.holdfast.raft.driver.InitOutcome;
 import io.holdfast.raft.driver.NodeRunner;
 import io.holdfast.raft.driver.RaftNode;
 import io.holdfast.raft.spi.StorageException;
+import io.holdfast.server.history.HoldHistory;
 import io.holdfast.server.storage.MapDbLogStorage;
 import io.holdfast.server.storage.StorageHealth;
 import io.holdfast.server.transport.JGroupsTransport;
@@ -25,6 +26,8 @@ import io.holdfast.service.admission.PeerState;
 import io.holdfast.service.backup.BackupSink;
 import io.holdfast.service.call.ClientChannel;
 import io.holdfast.service.events.PastEvents;
+import io.holdfast.service.history.HistoryPage;
+import io.holdfast.service.history.HistoryQuery;
 import io.holdfast.service.metrics.Minute;
 import io.holdfast.service.metrics.PeerGauge;
 import io.holdfast.service.metrics.PeerMetrics;
@@ -63,6 +66,7 @@ public final class Peer implements PeerPort, AutoCloseable {
   private final PeerService service;
   private final JGroupsTransport transport;
   private final MapDbLogStorage storage;
+  private final HoldHistory history;
   private final NodeRunner runner;
   private final Readiness readiness;
   private final RolloutGate rollout;
@@ -95,6 +99,8 @@ public final class Peer implements PeerPort, AutoCloseable {
     this.node =
         new RaftNode<>(settings.node(), storage, transport, machine, random.split(), events);
     service.bind(node);
+    this.history = new HoldHistory(settings.storage().directory(), settings.history());
+    service.recordHolds(history::record);
     this.readiness =
         new Readiness(
             (client, question) -> service.submit(client, "", List.of(question)),
@@ -135,6 +141,7 @@ public final class Peer implements PeerPort, AutoCloseable {
     }
     peer.events.compareMembers(peer.node.status().configuration());
     peer.storage.startScrubbing(() -> peer.node.execute(peer.node::compactLog));
+    peer.history.start();
     peer.runner.start();
     LOG.info("{} of cluster {} started", settings.node().self(), peer.clusterId());
     return peer;
@@ -292,6 +299,13 @@ public final class Peer implements PeerPort, AutoCloseable {
   }
 
   @Override
+  public boolean history(HistoryQuery query, Consumer<HistoryPage> taker) {
+    return isRunning()
+        && history.read(
+            query, state().ready(), found -> service.openHolds(query.lock(), found), taker);
+  }
+
+  @Override
   public PeerState state() {
     Throwable broken = failure.get();
     if (broken != null) {
@@ -381,7 +395,11 @@ public final class Peer implements PeerPort, AutoCloseable {
           settings.stopMillisMax());
     }
     Cleanup.run(
-        runner::close, node::close, storage::close, () -> service.abandonCalls("the peer stopped"));
+        runner::close,
+        history::close,
+        node::close,
+        storage::close,
+        () -> service.abandonCalls("the peer stopped"));
     LOG.info("{} stopped", settings.node().self());
   }
 

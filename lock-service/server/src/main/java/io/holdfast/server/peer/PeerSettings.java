@@ -2,6 +2,7 @@ package io.holdfast.server.peer;
 
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.driver.RaftNodeSettings;
+import io.holdfast.server.history.HistorySettings;
 import io.holdfast.server.storage.StorageSettings;
 import io.holdfast.server.transport.TransportSettings;
 import io.holdfast.service.settings.PeerServiceSettings;
@@ -18,6 +19,7 @@ public record PeerSettings(
     PeerServiceSettings service,
     StorageSettings storage,
     TransportSettings transport,
+    HistorySettings history,
     long stopMillisMax) {
   public static final long DEFAULT_STOP_MILLIS_MAX = 5_000;
 
@@ -52,6 +54,6 @@ public record PeerSettings(
       PeerServiceSettings service,
       StorageSettings storage,
       TransportSettings transport) {
-    this(node, service, storage, transport, DEFAULT_STOP_MILLIS_MAX);
+    this(node, service, storage, transport, HistorySettings.DEFAULT, DEFAULT_STOP_MILLIS_MAX);
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.server.storage;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.SortedSet;
 
 /**
@@ -11,6 +12,11 @@ import java.util.SortedSet;
  * DiskFile#force()}.
  */
 public interface DiskFiles {
+  /** An existing directory of the local file system. */
+  static DiskFiles local(Path directory) {
+    return new LocalDiskFiles(directory);
+  }
+
   /**
    * Keeps every other process, and every other user within this one, out until it is closed.
    *

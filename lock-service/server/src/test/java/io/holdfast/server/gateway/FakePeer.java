@@ -15,6 +15,7 @@ import io.holdfast.api.JobScan;
 import io.holdfast.api.JobState;
 import io.holdfast.api.JobStatus;
 import io.holdfast.api.LeaderHint;
+import io.holdfast.api.LockMode;
 import io.holdfast.api.LockRow;
 import io.holdfast.api.LostHold;
 import io.holdfast.api.MemberRole;
@@ -43,6 +44,10 @@ import io.holdfast.service.backup.BackupSink;
 import io.holdfast.service.call.ClientChannel;
 import io.holdfast.service.events.PastEvent;
 import io.holdfast.service.events.PastEvents;
+import io.holdfast.service.history.HistoryPage;
+import io.holdfast.service.history.HistoryQuery;
+import io.holdfast.service.history.HoldRow;
+import io.holdfast.service.history.Missing;
 import io.holdfast.service.metrics.Minute;
 import java.util.ArrayList;
 import java.util.List;
@@ -294,6 +299,29 @@ public final class FakePeer implements PeerPort, AutoCloseable {
             "web-1",
             Event.Cause.MAX_HOLD);
     taker.accept(new PastEvents(List.of(new PastEvent(event, 40)), true, 4, 1_000));
+    return true;
+  }
+
+  @Override
+  public boolean history(HistoryQuery query, Consumer<HistoryPage> taker) {
+    HoldRow.Position position = new HoldRow.Position(9, 0);
+    HoldRow hold =
+        new HoldRow(
+            5,
+            3,
+            "jo",
+            "web-1",
+            LockMode.SHARED,
+            true,
+            true,
+            new HoldRow.Start(4, 1_000, 20),
+            new HoldRow.End(position, 2_000, HoldRow.Cause.MAX_HOLD));
+    taker.accept(
+        new HistoryPage(
+            9,
+            List.of(hold),
+            new HistoryQuery.Cursor(position, 64),
+            List.of(new Missing(Missing.Reason.NOT_RECORDED, 100, 200))));
     return true;
   }
 

@@ -22,6 +22,7 @@ import io.holdfast.raft.PeerId;
 import io.holdfast.raft.driver.RaftNodeSettings;
 import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.raft.spi.StorageException;
+import io.holdfast.server.history.HistorySettings;
 import io.holdfast.server.storage.MapDbLogStorage;
 import io.holdfast.server.storage.RecordingListener;
 import io.holdfast.server.storage.StorageSettings;
@@ -257,6 +258,7 @@ class PeerTest {
         TransportSettings.of(
             new TransportSettings.Identity("test", id, System.nanoTime()),
             HostAndPort.fromString(self.peerAddress())),
+        HistorySettings.DEFAULT,
         stopMillisMax);
   }
 

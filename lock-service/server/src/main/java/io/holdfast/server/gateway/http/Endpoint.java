@@ -63,6 +63,7 @@ enum Endpoint {
   WHO_AM_I(HttpMethod.GET, "/v1/whoami", null),
   RECENT(HttpMethod.GET, "/v1/recent", null),
   RECENT_OF_LOCK(HttpMethod.GET, "/v1/recent/{lock}", null, "before"),
+  HISTORY(HttpMethod.GET, "/v1/history/{lock}", null, "since", "until", "max", "cursor"),
   METRICS(HttpMethod.GET, "/metrics", null),
   HEALTH_LIVE(HttpMethod.GET, "/health/live", null),
   HEALTH_READY(HttpMethod.GET, "/health/ready", null, "rollout"),

@@ -13,6 +13,7 @@ import io.holdfast.server.gateway.access.JsonText;
 import io.holdfast.server.gateway.connection.GatewayCounter;
 import io.holdfast.server.gateway.connection.GatewayParts;
 import io.holdfast.server.security.Principal;
+import io.holdfast.service.history.HistoryQuery;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -106,6 +107,11 @@ public final class HttpHandler {
         String lock = given.getOrDefault("lock", "");
         permit(call, principal, new Request.GetLock(lock, true));
         pages.recent(call, lock, given.get("before"));
+      }
+      case HISTORY -> {
+        HistoryQuery query = HistoryJson.query(Parameters.of(endpoint, call.request()));
+        permit(call, principal, new Request.GetLock(query.lock().value(), true));
+        pages.history(call, query);
       }
       case CONSOLE -> pages.console(call, ConsoleFiles.PAGE);
       case CONSOLE_FILE -> pages.console(call, endpoint.variableOf(call.request().path()));

@@ -28,11 +28,11 @@ final class JsonBody {
 
   private JsonBody() {}
 
-  private interface Content {
+  interface Content {
     void write(JsonGenerator json) throws IOException;
   }
 
-  private static Buffer of(Content content) {
+  static Buffer of(Content content) {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     try (JsonGenerator json = JSON.createGenerator(body)) {
       json.writeStartObject();
@@ -151,7 +151,7 @@ final class JsonBody {
         });
   }
 
-  private static void time(JsonGenerator json, String field, long millis) throws IOException {
+  static void time(JsonGenerator json, String field, long millis) throws IOException {
     if (millis != 0) {
       json.writeStringField(field, Instant.ofEpochMilli(millis).toString());
     }

@@ -7,6 +7,8 @@ import io.holdfast.server.gateway.connection.GatewayParts;
 import io.holdfast.server.security.Principal;
 import io.holdfast.service.StateDigest;
 import io.holdfast.service.admission.PeerState;
+import io.holdfast.service.history.HistoryPage;
+import io.holdfast.service.history.HistoryQuery;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -132,7 +134,14 @@ public final class StatusPages {
     fromPeer(call, taker -> parts.peer().pastEvents(lock, index, taker), JsonBody::past);
   }
 
-  /** The content comes from the peer's loop; the answer leaves on the connection's own. */
+  void history(HttpCall call, HistoryQuery query) {
+    fromPeer(
+        call,
+        taker -> parts.peer().history(query, taker),
+        (HistoryPage page) -> HistoryJson.page(query, page));
+  }
+
+  /** The content comes from a thread of the peer; the answer leaves on the connection's own. */
   private <T> void fromPeer(
       HttpCall call, Predicate<Consumer<T>> asked, Function<T, Buffer> writer) {
     Context loop = vertx.getOrCreateContext();

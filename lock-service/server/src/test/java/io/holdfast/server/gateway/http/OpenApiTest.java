@@ -183,6 +183,7 @@ class OpenApiTest {
     assertThat(GatewayHarness.json(harness.get("/v1/whoami")).path("permissions")).hasSize(1);
     assertDocumented(Endpoint.RECENT, harness.get("/v1/recent"));
     assertDocumented(Endpoint.RECENT_OF_LOCK, harness.get("/v1/recent/a/b"));
+    assertDocumented(Endpoint.HISTORY, harness.get("/v1/history/a/b"));
     harness.peer.answer(request -> new Reply.Queued("a", 1, 7));
     assertDocumented(Endpoint.ACQUIRE, send(Endpoint.ACQUIRE, 202));
     harness.peer.answer(request -> new Reply.Busy("a", List.of(FakePeer.HOLDER), 7, true));

@@ -1,0 +1,60 @@
+package io.holdfast.server.history;
+
+import io.holdfast.service.history.HistoryPage;
+import io.holdfast.service.history.HistoryQuery;
+import io.holdfast.service.history.HistoryQuery.Cursor;
+import io.holdfast.service.history.HoldRow;
+import io.holdfast.service.history.HoldRow.Position;
+import io.holdfast.service.history.Missing;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A page in the making. The memory adds to it, and then the file; one thread at a time. */
+final class Found {
+  final HistoryQuery query;
+
+  /** What the peer had applied when the reader asked. */
+  final long index;
+
+  final List<HoldRow> open;
+  final List<Missing> missing;
+
+  /** The latest first. A hold that is both in memory and in the file appears once. */
+  final NavigableMap<Position, HoldRow> ended = new TreeMap<>(Comparator.reverseOrder());
+
+  /** Where the file's part stops; null if it has no more. */
+  @Nullable Cursor next;
+
+  Found(HistoryQuery query, long index, List<HoldRow> open, List<Missing> missing) {
+    this.query = query;
+    this.index = index;
+    this.open = new ArrayList<>(open);
+    this.missing = new ArrayList<>(missing);
+  }
+
+  Found copy() {
+    Found copy = new Found(query, index, open, missing);
+    copy.ended.putAll(ended);
+    return copy;
+  }
+
+  HistoryPage page() {
+    List<HoldRow> holds = new ArrayList<>(open.stream().filter(query::overlaps).toList());
+    // Beyond the end of the file's part, the next page has holds between those of the memory.
+    NavigableMap<Position, HoldRow> complete =
+        next == null ? ended : ended.headMap(next.before(), true);
+    List<Position> shown = complete.keySet().stream().limit(query.max()).toList();
+    shown.forEach(position -> holds.add(ended.get(position)));
+    return new HistoryPage(
+        index,
+        holds,
+        complete.size() > shown.size()
+            ? new Cursor(shown.get(shown.size() - 1), query.cursor().hint())
+            : next,
+        missing.stream().filter(it -> it.reaches(query.sinceMillis())).distinct().toList());
+  }
+}

@@ -1,0 +1,61 @@
+package io.holdfast.server.history;
+
+import com.google.common.hash.Hashing;
+import java.util.Arrays;
+
+/**
+ * Counts bytes by the first segment of the lock's name, so that the segments with the most are
+ * evicted first. Clients choose the segments, so these are hashed onto a fixed number of shares.
+ */
+final class Shares {
+  static final int COUNT = 4_096;
+
+  /**
+   * A name without a slash is its own first segment. Such names get only these few shares, or one
+   * name for each order would spread over all, and make a quiet segment the largest.
+   */
+  private static final int OF_PLAIN_NAMES = 256;
+
+  private final long[] bytes = new long[COUNT];
+  private long total;
+
+  static int of(String lock) {
+    int slash = lock.indexOf('/');
+    return slash < 0
+        ? hash(lock, OF_PLAIN_NAMES)
+        : OF_PLAIN_NAMES + hash(lock.substring(0, slash), COUNT - OF_PLAIN_NAMES);
+  }
+
+  /** A number below the bound. It is part of the file's format. */
+  static int hash(String text, int bound) {
+    return Math.floorMod(Hashing.murmur3_32_fixed().hashUnencodedChars(text).asInt(), bound);
+  }
+
+  void add(int share, long more) {
+    bytes[share] += more;
+    total += more;
+  }
+
+  long bytes(int share) {
+    return bytes[share];
+  }
+
+  long total() {
+    return total;
+  }
+
+  /** The size to which the largest shares must shrink for the total to fit. */
+  long levelFor(long totalMax) {
+    long[] rising = bytes.clone();
+    Arrays.sort(rising);
+    long left = totalMax;
+    for (int i = 0; i < COUNT; i++) {
+      long equalPart = left / (COUNT - i);
+      if (rising[i] > equalPart) {
+        return equalPart;
+      }
+      left -= rising[i];
+    }
+    return totalMax;
+  }
+}
