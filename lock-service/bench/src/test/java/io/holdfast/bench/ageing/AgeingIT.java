@@ -79,6 +79,7 @@ class AgeingIT {
     settings.add("peer-tls.key-store-file = " + own.store());
     settings.add("peer-tls.trust-store-file = " + own.store());
     settings.add("peer-tls.store-password = " + ServerCertificate.PASSWORD);
+    settings.add("history.max-bytes = " + (8 << 20)); // so that it is full in the first half
     if (PERCENT < 100) {
       settings.add("limit.state-bytes = " + scaled(128 << 20));
       settings.add("snapshot.log-entries = " + scaled(200_000));

@@ -186,7 +186,8 @@ final class RecordFile implements Closeable {
       return null;
     }
     try {
-      WireReader body = new WireReader(bytes.array(), at + HEADER_BYTES, length);
+      WireReader body =
+          new WireReader(bytes.array(), bytes.arrayOffset() + at + HEADER_BYTES, length);
       return new Frame(
           offset, HEADER_BYTES + length, bytes.getInt(at + 6), HistoryRecord.read(body));
     } catch (WireException noRecord) {
@@ -196,7 +197,7 @@ final class RecordFile implements Closeable {
 
   private static int checksum(ByteBuffer bytes, int at, int bodyLength, int offset) {
     CRC32C crc = new CRC32C();
-    crc.update(bytes.array(), at + 4, HEADER_BYTES - 4 + bodyLength);
+    crc.update(bytes.slice(at + 4, HEADER_BYTES - 4 + bodyLength));
     return (int) crc.getValue() + offset;
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.service.history;
 
+import io.holdfast.service.history.HistoryQuery.Cursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +13,4 @@ import org.jspecify.annotations.Nullable;
  * @param next null on the last page
  */
 public record HistoryPage(
-    long index, List<HoldRow> holds, HistoryQuery.@Nullable Cursor next, List<Missing> missing) {
-  public HistoryPage {
-    holds = List.copyOf(holds);
-    missing = List.copyOf(missing);
-  }
-}
+    long index, List<HoldRow> holds, @Nullable Cursor next, List<Missing> missing) {}

@@ -1,0 +1,71 @@
+package io.holdfast.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.holdfast.cli.common.ExitCodes;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code holdfast history} with wrong options, and against a peer that has no such path. */
+class HistoryRefusalsTest {
+  private final StringWriter output = new StringWriter();
+  private HttpServer olderPeer;
+
+  @BeforeEach
+  void start() throws IOException {
+    byte[] body =
+        "{\"error\":\"not-found\",\"detail\":\"no such path\"}".getBytes(StandardCharsets.UTF_8);
+    olderPeer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    olderPeer.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(404, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    olderPeer.start();
+  }
+
+  @AfterEach
+  void stop() {
+    olderPeer.stop(0);
+  }
+
+  @Test
+  void anOlderPeerIsNamedAsTheCause() {
+    assertThat(history()).isNotZero();
+    assertThat(output.toString()).contains("older version", "--endpoints");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--since=yesterday, --since is 'yesterday'",
+    "--until=2026-03-29T01:00:00, must be a time with its offset",
+    "--since=1h --until=2h, later than --until",
+    "--limit=0, --limit is 0"
+  })
+  void aWrongOptionIsNamed(String options, String message) {
+    assertThat(history(options.split(" "))).isEqualTo(ExitCodes.USAGE);
+    assertThat(output.toString()).contains(message);
+  }
+
+  private int history(String... options) {
+    String endpoint = "127.0.0.1:" + olderPeer.getAddress().getPort();
+    List<String> line = new ArrayList<>(List.of("history", "deploy/prod", "-e", endpoint));
+    line.addAll(List.of(options));
+    PrintWriter both = new PrintWriter(output, true);
+    return Main.commandLine().setOut(both).setErr(both).execute(line.toArray(String[]::new));
+  }
+}
