@@ -16,6 +16,7 @@
     <module>migration</module>
     <module>protect-update</module>
     <module>scheduled-job</module>
+    <module>shards</module>
     <module>unit-test</module>
   </modules>
 </project>

@@ -1,46 +1,18 @@
-import { addAbortListener } from "node:events";
 import { Acquisition, type Answer, type Take } from "./acquisition.js";
+import { performance } from "./builtins.js";
 import { timedOut } from "./call.js";
-import {
-  ClientClosedError,
-  messageOf,
-  OutcomeUnknownError,
-  SessionEnded,
-  UnavailableError,
-} from "./errors.js";
-import { Latch, waitFor, within } from "./latch.js";
+import { messageOf, OutcomeUnknownError, SessionEnded, UnavailableError } from "./errors.js";
+import { type Latch, waitFor } from "./latch.js";
 import type { Sessions } from "./sessions.js";
 import type { Terms } from "./terms.js";
 import { backoff } from "./time.js";
 
 /** Acquires in as many sessions as it takes, until the wait ends, the caller aborts or the client closes. */
-export async function acquire<L>(
-  sessions: Sessions,
-  terms: Terms,
-  take: Take<L>,
-): Promise<Answer<L>> {
-  const { host, timeoutMillis } = sessions.context;
-  const { signal, waitMillis } = terms;
-  const requireWanted = (): void => {
-    signal?.throwIfAborted();
-    if (sessions.closed.isSet()) throw new ClientClosedError();
-  };
-  requireWanted();
+export function acquire<L>(sessions: Sessions, terms: Terms, take: Take<L>): Promise<Answer<L>> {
+  const { timeoutMillis } = sessions.context;
   // The service gets time to respond after a wait, and to elect a leader during a try.
-  const limitMillis = Math.max(waitMillis + timeoutMillis / 10, timeoutMillis / 3);
-  const aborted = new Latch();
-  const ends = [sessions.closed, aborted];
-  const listener = signal && addAbortListener(signal, aborted.set.bind(aborted));
-  try {
-    return await host.during(() =>
-      within(limitMillis, ends, (stop) => retry(sessions, terms, take, stop)),
-    );
-  } catch (error) {
-    requireWanted();
-    throw error;
-  } finally {
-    listener?.[Symbol.dispose](); // Node keeps a signal of `AbortSignal.any` for as long as it has one.
-  }
+  const limitMillis = Math.max(terms.waitMillis + timeoutMillis / 10, timeoutMillis / 3);
+  return sessions.call(terms.signal, limitMillis, (stop) => retry(sessions, terms, take, stop));
 }
 
 async function retry<L>(
@@ -70,7 +42,8 @@ async function retry<L>(
       const pause = Math.min(backoff(200, failures, 5000), terms.waitEnd - performance.now());
       if (!mayPass || pause <= 0 || stop.isSet())
         throw isUnavailable && uncertain ? timedOut(peers, true) : error;
-      if (failures++ === 0) host.warn(`'${terms.lock}' waits for the service: ${messageOf(error)}`);
+      if (failures++ === 0)
+        host.warn(`'${terms.label}' waits for the service: ${messageOf(error)}`);
       await waitFor(pause, stop);
     }
   }

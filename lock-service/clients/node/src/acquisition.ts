@@ -1,8 +1,13 @@
+import { performance } from "./builtins.js";
 import { Call, timedOut } from "./call.js";
-import { HoldfastError, SessionEnded } from "./errors.js";
+import { DeadlockError, HoldfastError, SessionEnded } from "./errors.js";
+import { keyOf } from "./holds.js";
+import { retryMillis } from "./keep-alive.js";
 import { Latch, waitFor } from "./latch.js";
+import { blockingLock } from "./nesting.js";
 import {
   errorOf,
+  type Grant,
   type Message,
   NOBODY,
   refusesCredentials,
@@ -11,34 +16,50 @@ import {
 } from "./protocol.js";
 import type { Pending, Session } from "./session.js";
 import { acquireRequest, type Terms } from "./terms.js";
+import { Moment } from "./time.js";
 
 /** How an acquire has ended. A lock without a period that stayed taken is skipped without a reason. */
 export type Answer<L> = { readonly lease: L } | { readonly skipped: Skip };
 
-/** Makes a lease of a grant, before anything else can run. */
-export type Take<L> = (session: Session, token: number, granted: Message) => L;
+type Grants = readonly [Grant, ...Grant[]];
 
-const tokenOf = (message: Message): number | undefined =>
-  message.token ?? message.grants?.[0]?.token;
+/** A grant that may be used. */
+export interface Granted {
+  readonly session: Session;
+  readonly terms: Terms;
+  readonly grants: Grants;
+  readonly message: Message;
+  readonly arrived: Moment;
+  /** What was left of the maximum hold time when it arrived. */
+  readonly holdMillis: number;
+}
+
+/** Makes a lease of a grant, before anything else can run. */
+export type Take<L> = (granted: Granted) => L;
+
+const isGrant = (message: Message): boolean => (message.token ?? message.grants?.[0]) !== undefined;
 
 const skipOf = (message: Message): Skip | undefined =>
   message.result === "skipped" ? message : message.skipped;
 
 /** One acquire request in one session. However it ends, it leaves no wait and no unknown hold. */
 export class Acquisition implements Pending {
-  readonly lock: string;
-  readonly revoked: number[] = [];
+  readonly locks: readonly string[];
+  readonly revoked: string[] = [];
   readonly #session: Session;
   readonly #terms: Terms;
   readonly #call: Call;
   #id = 0;
-  #isQueued = false;
+  /** When the last attempt that was answered with `queued` was sent. */
+  #queued: Moment | undefined;
+  /** When a wait without a limit looks for an enclosing lease that blocks it. */
+  #nestingDueAt: number | undefined;
   /** An event may overtake the response that it follows. */
   #event: Message | undefined;
   #news = new Latch();
 
   constructor(session: Session, terms: Terms) {
-    this.lock = terms.lock;
+    this.locks = terms.locks;
     this.#session = session;
     this.#terms = terms;
     this.#call = new Call(session, (level) =>
@@ -76,16 +97,19 @@ export class Acquisition implements Pending {
     };
     try {
       const answer = await this.#ask(stop);
-      const token = this.#grantIn(answer);
-      if (token === undefined) return this.#refusal(answer);
-      if (!(await this.#confirm(token, answer, stop)) || !this.#isUsable(token, stop)) {
-        this.#giveBack(token);
+      const grants = this.#grantsIn(answer);
+      if (!grants) return this.#refusal(answer);
+      const [arrived, holdMillis] = [new Moment(), this.#holdMillis(answer)];
+      const isConfirmed = holdMillis > 0 && (await this.#confirm(grants, answer, stop));
+      if (!isConfirmed || !this.#isUsable(grants, stop)) {
+        this.#giveBack(grants);
         if (stop.isSet()) throw timedOut(session.peers, true);
         return undefined;
       }
       // The comparison that followed the omitted losses did not cover this grant.
       if (session.lostOmitted !== lostOmitted) session.compareHolds();
-      return { lease: take(session, token, answer) };
+      const terms = this.#terms;
+      return { lease: take({ session, terms, grants, message: answer, arrived, holdMillis }) };
     } finally {
       session.pending.delete(id);
       if (!this.#call.uncertain) finish();
@@ -111,22 +135,47 @@ export class Acquisition implements Pending {
     const end = waitMillis === 0 ? Infinity : waitEnd + (job ? session.timeoutMillis / 20 : 0);
     for (;;) {
       const news = (this.#news = new Latch());
+      const sent = new Moment();
       const response = await session.send(this.#call, stop);
       if (response.result !== "queued") return response;
-      this.#isQueued = this.#call.uncertain = true;
+      this.#queued = sent;
+      this.#call.uncertain = true;
       const wakers = [news, stop, session.ended, this.#call.connection?.closed ?? news];
+      if (waitMillis === Infinity && !this.#event) await this.#refuseDeadlock(wakers);
       if (!this.#event) await waitFor(end - performance.now(), ...wakers);
       if (this.#event) return this.#event;
       if (!wakers.some((latch) => latch.isSet())) return response;
     }
   }
 
-  #grantIn(answer: Message): number | undefined {
-    const token = tokenOf(answer);
-    if (token === undefined || Number.isSafeInteger(token)) return token;
+  /** Node cannot tell whether the enclosing work awaits this call, so that work gets one timeout to end. */
+  async #refuseDeadlock(wakers: Latch[]): Promise<void> {
+    if (blockingLock(this.#terms, this.#session) === undefined) return;
+    this.#nestingDueAt ??= performance.now() + this.#session.timeoutMillis;
+    await waitFor(this.#nestingDueAt - performance.now(), ...wakers);
+    const lock = blockingLock(this.#terms, this.#session);
+    if (lock !== undefined && !wakers.some((latch) => latch.isSet())) throw new DeadlockError(lock);
+  }
+
+  #grantsIn({ token, grants = [] }: Message): Grants | undefined {
+    const [first, ...rest] = token === undefined ? grants : [{ lock: this.#terms.locks[0], token }];
+    if (!first) return undefined;
+    if ([first, ...rest].every((it) => Number.isSafeInteger(it.token))) return [first, ...rest];
     // A rounded token can neither fence nor be released, so the hold must expire with its session.
     this.#session.end("expired");
-    throw new HoldfastError("out-of-range", `the token of '${this.lock}' is above 2^53 - 1`);
+    throw new HoldfastError(
+      "out-of-range",
+      `the token of '${this.#terms.label}' is above 2^53 - 1`,
+    );
+  }
+
+  /** A grant may have been delivered late; see "Maximum hold time" in docs/http-api.md. */
+  #holdMillis({ index = 0 }: Message): number {
+    const { maxHoldMillis } = this.#terms;
+    if (maxHoldMillis === Infinity) return Infinity;
+    const notGranted = [this.#call.firstSent, this.#queued, this.#session.momentBefore(index)];
+    const age = Math.min(...notGranted.map((moment) => moment?.ageMillis() ?? Infinity));
+    return maxHoldMillis - Math.max(0, age - this.#session.ttlMillis / 2);
   }
 
   #refusal(answer: Message): Answer<never> | undefined {
@@ -135,29 +184,35 @@ export class Acquisition implements Pending {
     return { skipped: skipOf(answer) ?? {} };
   }
 
-  /** Whether the hold still existed, and the attempt at its period counts. */
-  async #confirm(token: number, granted: Message, stop: Latch): Promise<boolean> {
+  /** Whether the hold still existed, and the attempt at its period counts or its value is published. */
+  async #confirm(grants: Grants, granted: Message, stop: Latch): Promise<boolean> {
     if (!(granted.held ?? !granted.repeated)) return false;
-    if (!granted.unconfirmed) return true;
+    const { value } = this.#terms;
+    if (!granted.unconfirmed && value === undefined) return true;
+    const [{ lock, token }] = grants;
+    const op = granted.unconfirmed ? "start" : "publish";
     try {
       const response = await this.#send(
-        { op: "start", session: this.#session.id, lock: this.lock, token },
+        { op, session: this.#session.id, lock, token, value },
         stop,
       );
       if (response.ok || response.error === "not-holder") return response.ok === true;
       throw errorOf(response);
     } catch (error) {
-      this.#giveBack(token);
+      this.#giveBack(grants);
       throw error;
     }
   }
 
-  #isUsable(token: number, stop: Latch): boolean {
-    return !stop.isSet() && !this.revoked.includes(token) && this.#session.remainingMillis() > 0;
+  #isUsable(grants: Grants, stop: Latch): boolean {
+    // Reading the validity can bring news of a loss.
+    const isAlive = this.#session.remainingMillis() > 0;
+    return isAlive && !stop.isSet() && !grants.some((it) => this.revoked.includes(keyOf(it)));
   }
 
-  #giveBack(token: number): void {
-    this.#session.holds.release({ lock: this.lock, token }, this.#terms.job && "given-back");
+  #giveBack(grants: Grants): void {
+    for (const grant of grants)
+      this.#session.holds.release(grant, { outcome: this.#terms.job && "given-back" });
   }
 
   /** Makes sure that no attempt waits or will run. Returns the grant or skip that one has got. */
@@ -168,16 +223,18 @@ export class Acquisition implements Pending {
       if (refusesCredentials(response)) throw errorOf(response, true);
       return response;
     };
-    if (!this.#isQueued) {
+    if (!this.#queued) {
       // `cancelWait` could overtake an attempt, so a request that changes nothing uses up its id.
-      const useUp = session.numbered(this.#id, { op: "release", lock: this.lock, token: NOBODY });
+      const useUp = session.numbered(this.#id, {
+        op: "release",
+        lock: this.locks[0],
+        token: NOBODY,
+      });
       if ((await resolve(useUp)).error === "not-holder") return undefined;
     }
     const response = await resolve({ op: "cancelWait", session: session.id, requestId: this.#id });
     // A failure is the stored response to the acquire.
-    return tokenOf(response) !== undefined || response.skipped
-      ? { ...response, repeated: true }
-      : undefined;
+    return isGrant(response) || response.skipped ? { ...response, repeated: true } : undefined;
   }
 
   /** For a caller that has gone. The id stays open, because its response is the only proof of the hold. */
@@ -185,12 +242,12 @@ export class Acquisition implements Pending {
     const session = this.#session;
     while (!session.loss) {
       try {
-        const token = this.#grantIn((await this.#cancel()) ?? {});
-        if (token !== undefined) this.#giveBack(token);
+        const grants = this.#grantsIn((await this.#cancel()) ?? {});
+        if (grants) this.#giveBack(grants);
         return;
       } catch {
         session.ids.answered(this.#id);
-        await waitFor(session.retryMillis, session.ended);
+        await waitFor(retryMillis(session), session.ended);
       }
     }
   }

@@ -1,4 +1,6 @@
+import { performance } from "./builtins.js";
 import { messageOf, RefusedError } from "./errors.js";
+import { parseAddress } from "./settings.js";
 
 const MEMBERS_MAX = 64;
 const WARNING_INTERVAL_MILLIS = 60_000;
@@ -21,6 +23,14 @@ export class Addresses {
 
   get count(): number {
     return this.#queue.length;
+  }
+
+  get members(): readonly string[] {
+    return this.#members;
+  }
+
+  get hosts(): string[] {
+    return this.#queue.flatMap((address) => parseAddress(address)?.host ?? []);
   }
 
   isConfigured(address: string): boolean {

@@ -23,6 +23,8 @@ export interface Route {
 export class Call {
   /** An attempt may have taken effect without a final response. */
   uncertain = false;
+  /** A read has no effect, so it is never uncertain. */
+  isRead = false;
   /** No attempt that can have taken effect was sent before this. */
   firstSent = new Moment();
   /** Of the last attempt. */
@@ -74,7 +76,7 @@ export class Call {
     await waitFor(millis, exchange, ...stops);
     connection.withdraw(exchange);
     const { response, sentAt } = exchange;
-    this.uncertain ||= sentAt !== undefined && !response?.ok && !response?.definite;
+    this.uncertain ||= !this.isRead && sentAt !== undefined && !response?.ok && !response?.definite;
     if (response) this.onResponse?.();
     return response;
   }

@@ -1,4 +1,4 @@
-import { inspect } from "node:util";
+import { util } from "./builtins.js";
 import { RefusedError } from "./errors.js";
 
 export const DAY_MILLIS = 86_400_000;
@@ -8,7 +8,7 @@ export function invalid(message: string): RefusedError {
 }
 
 export function check(holds: boolean, name: string, rule: string, value: unknown): void {
-  if (!holds) throw invalid(`${name} must be ${rule}; it is ${inspect(value)}`);
+  if (!holds) throw invalid(`${name} must be ${rule}; it is ${util.inspect(value)}`);
 }
 
 /** JavaScript has no compiler that finds a mistyped option, and `wait` for `waitMillis` would wait forever. */

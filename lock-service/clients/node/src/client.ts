@@ -1,17 +1,20 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 import { acquire } from "./acquire.js";
-import { check, invalid } from "./check.js";
-import { Credentials } from "./credentials.js";
+import { check, checkOptions, invalid } from "./check.js";
+import { Credentials, secretsOf } from "./credentials.js";
 import { BusyError, messageOf } from "./errors.js";
-import { Held, HeldPeriod } from "./held.js";
 import { Host } from "./host.js";
 import { Latch, waitFor } from "./latch.js";
-import type { JobLease, Lease } from "./lease.js";
-import type { ClientOptions, JobOptions, LockOptions } from "./options.js";
+import type { JobLease, Lease, MultiLease } from "./lease.js";
+import { HeldLock, HeldLocks, HeldPeriod } from "./leases.js";
+import { enclosingLeases } from "./nesting.js";
+import type { ClientOptions, JobOptions, LockOptions, WaitOptions } from "./options.js";
 import { Peers } from "./peers.js";
+import { type LockInfo, read } from "./read.js";
 import { Sessions } from "./sessions.js";
 import { settingsOf, withEnvironment } from "./settings.js";
-import { jobTerms, lockTerms, type Terms } from "./terms.js";
+import { checkName, checkSignal, jobTerms, lockTerms, multiTerms, type Terms } from "./terms.js";
+import type { UnlessWorkIsLazy } from "./unfinished.js";
 
 /** The result of `tryWithLock`. */
 export type TryResult<T> = { acquired: true; value: T } | { acquired: false };
@@ -25,8 +28,10 @@ export type JobResult<T> =
       run: Readonly<Record<string, string | number>> | undefined;
     };
 
-type TryOptions = Omit<LockOptions, "waitMillis">;
-type Work<T> = (lease: Lease) => T;
+type Names = readonly string[];
+type TryOptions<O = LockOptions> = Omit<O, "waitMillis">;
+type Work<T, L = Lease> = (lease: L) => T;
+type AnyWork = Work<unknown, never>;
 
 const LATE_AFTER_MILLIS = 300_000;
 
@@ -44,8 +49,9 @@ export class Client implements AsyncDisposable {
   /** Throws `RefusedError` if an option or a file is invalid. */
   constructor(options: ClientOptions) {
     const settings = settingsOf(options);
-    const host = (this.#host = new Host(options.onWarning ?? console.warn));
-    this.#credentials = new Credentials(options, host);
+    const onWarning: (message: string) => unknown = options.onWarning ?? console.warn;
+    const host = (this.#host = new Host((message) => onWarning(`holdfast: ${message}`)));
+    this.#credentials = new Credentials(secretsOf(options), host);
     const peers = (this.#peers = new Peers(settings, this.#credentials, host));
     const context = { host, peers, timeoutMillis: settings.timeoutMillis };
     this.#sessions = new Sessions(context, settings, options.onSessionLost);
@@ -59,55 +65,97 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Waits for a lock, calls `work`, and releases the lock when that has settled. Rejects with
+   * Waits for a lock, calls `work`, and releases the lock when that has finished. Rejects with
    * `BusyError` after `waitMillis`, with the error of `work`, or with `LeaseLostError` if the lease
    * was lost or the client closed, although `work` has returned.
+   *
+   * If `work` returns a child process, a stream or an array of promises, that must finish too. An
+   * Observable, a generator or a stream that nothing reads is a `TypeError`.
    */
-  withLock<T>(name: string, work: Work<T>): Promise<Awaited<T>>;
-  withLock<T>(name: string, options: LockOptions, work: Work<T>): Promise<Awaited<T>>;
-  async withLock<T>(
-    name: string,
-    ...rest: [Work<T>] | [LockOptions, Work<T>]
-  ): Promise<Awaited<T>> {
-    const [options, work] = rest.length === 1 ? [{}, rest[0]] : rest;
+  withLock<T>(name: UnlessWorkIsLazy<string, T>, work: Work<T>): Promise<Awaited<T>>;
+  withLock<T>(
+    name: UnlessWorkIsLazy<string, T>,
+    options: LockOptions | undefined,
+    work: Work<T>,
+  ): Promise<Awaited<T>>;
+  /** The same for several exclusive locks, all or none. */
+  withLock<T>(names: UnlessWorkIsLazy<Names, T>, work: Work<T, MultiLease>): Promise<Awaited<T>>;
+  withLock<T>(
+    names: UnlessWorkIsLazy<Names, T>,
+    options: WaitOptions | undefined,
+    work: Work<T, MultiLease>,
+  ): Promise<Awaited<T>>;
+  async withLock(
+    names: string | Names,
+    ...rest: [AnyWork] | [LockOptions | undefined, AnyWork]
+  ): Promise<unknown> {
+    const [options = {}, work] = rest.length === 1 ? [{}, rest[0]] : rest;
     checkWork(work);
-    return (await this.#lease(lockTerms(name, options), true)).run(work);
+    return (await this.#lease(names, options, true)).run(work as Work<unknown, unknown>);
   }
 
-  /** As `withLock`, but skips `work` if the lock is taken. */
-  tryWithLock<T>(name: string, work: Work<T>): Promise<TryResult<Awaited<T>>>;
-  tryWithLock<T>(name: string, options: TryOptions, work: Work<T>): Promise<TryResult<Awaited<T>>>;
-  async tryWithLock<T>(
-    name: string,
-    ...rest: [Work<T>] | [TryOptions, Work<T>]
-  ): Promise<TryResult<Awaited<T>>> {
-    const [options, work] = rest.length === 1 ? [{}, rest[0]] : rest;
+  /** As `withLock`, but skips `work` if a lock is taken. */
+  tryWithLock<T>(name: UnlessWorkIsLazy<string, T>, work: Work<T>): Promise<TryResult<Awaited<T>>>;
+  tryWithLock<T>(
+    name: UnlessWorkIsLazy<string, T>,
+    options: TryOptions | undefined,
+    work: Work<T>,
+  ): Promise<TryResult<Awaited<T>>>;
+  tryWithLock<T>(
+    names: UnlessWorkIsLazy<Names, T>,
+    work: Work<T, MultiLease>,
+  ): Promise<TryResult<Awaited<T>>>;
+  tryWithLock<T>(
+    names: UnlessWorkIsLazy<Names, T>,
+    options: TryOptions<WaitOptions> | undefined,
+    work: Work<T, MultiLease>,
+  ): Promise<TryResult<Awaited<T>>>;
+  async tryWithLock(
+    names: string | Names,
+    ...rest: [AnyWork] | [TryOptions | undefined, AnyWork]
+  ): Promise<TryResult<unknown>> {
+    const [options = {}, work] = rest.length === 1 ? [{}, rest[0]] : rest;
     checkWork(work);
-    const terms = lockTerms(name, options);
+    const terms = termsOf(names, options);
     if ("waitMillis" in options)
       throw invalid("tryWithLock does not wait; use withLock for waitMillis");
     const lease = await this.#try({ ...terms, waitMillis: 0, waitEnd: 0 }, true);
-    return lease ? { acquired: true, value: await lease.run(work) } : { acquired: false };
+    if (!lease) return { acquired: false };
+    return { acquired: true, value: await lease.run(work as Work<unknown, unknown>) };
   }
 
   /** Waits for a lock. Release the lease yourself, or declare it with `await using`. */
-  async acquire(name: string, options: LockOptions = {}): Promise<Lease> {
-    return this.#lease(lockTerms(name, options), false);
+  acquire(name: string, options?: LockOptions): Promise<Lease>;
+  /** The same for several exclusive locks, all or none. */
+  acquire(names: Names, options?: WaitOptions): Promise<MultiLease>;
+  acquire(names: string | Names, ...rest: [LockOptions?]): Promise<Lease | MultiLease> {
+    const [options = {}] = rest;
+    return this.#lease(names, options, false);
   }
 
-  async #lease(terms: Terms, isScoped: boolean): Promise<Held> {
+  async #lease(
+    names: string | Names,
+    options: LockOptions,
+    isScoped: boolean,
+  ): Promise<HeldLock | HeldLocks> {
+    const terms = termsOf(names, options);
     const lease = await this.#try(terms, isScoped);
-    if (!lease) throw new BusyError(terms.lock);
+    if (!lease) throw new BusyError(terms.label);
     return lease;
   }
 
-  async #try(terms: Terms, isScoped: boolean): Promise<Held | undefined> {
-    const answer = await acquire(
-      this.#sessions,
-      terms,
-      (session, token) => new Held(session, terms.lock, token, isScoped),
-    );
+  async #try(terms: Terms, isScoped: boolean): Promise<HeldLock | HeldLocks | undefined> {
+    const Kind = terms.fields.locks ? HeldLocks : HeldLock;
+    const answer = await acquire(this.#sessions, terms, (granted) => new Kind(granted, isScoped));
     return "lease" in answer ? answer.lease : undefined;
+  }
+
+  /** Reads a lock without taking it. The result was true at some moment during the call. */
+  async read(name: string, options: Pick<WaitOptions, "signal"> = {}): Promise<LockInfo> {
+    checkName(name);
+    checkOptions(options, ["signal"]);
+    checkSignal(options.signal);
+    return read(this.#sessions, name, options.signal);
   }
 
   /**
@@ -118,17 +166,13 @@ export class Client implements AsyncDisposable {
    * `OutcomeUnknownError` it may not be.
    */
   async once<T>(
-    name: string,
+    name: UnlessWorkIsLazy<string, T>,
     options: JobOptions,
     work: (lease: JobLease) => T,
   ): Promise<JobResult<Awaited<T>>> {
     checkWork(work);
     const terms = jobTerms(name, options);
-    const answer = await acquire(
-      this.#sessions,
-      terms,
-      (session, token, granted) => new HeldPeriod(session, name, token, granted),
-    );
+    const answer = await acquire(this.#sessions, terms, (granted) => new HeldPeriod(granted));
     if ("lease" in answer) {
       const { period, attempt } = answer.lease;
       this.#warnOfMismatch(terms, period);
@@ -136,7 +180,7 @@ export class Client implements AsyncDisposable {
         status: "granted",
         period,
         attempt,
-        value: await answer.lease.runJob(work, terms.signal),
+        value: await answer.lease.runJob(work),
       };
     }
     const { reason, run, period: text } = answer.skipped;
@@ -152,14 +196,14 @@ export class Client implements AsyncDisposable {
   }
 
   /** Such a start counts for the previous firing, so the job would be skipped unnoticed. */
-  #warnOfMismatch({ lock, fields, job }: Terms, firing: Date): void {
+  #warnOfMismatch({ label, fields, job }: Terms, firing: Date): void {
     const at = String(fields.at);
     if (
       fields.cron &&
       Math.abs(Date.parse(at) - firing.getTime()) > (job?.lateAfterMillis ?? LATE_AFTER_MILLIS)
     ) {
       this.#host.warn(
-        `'${lock}' was started at ${at}, far from its firing at ${firing.toISOString()}; ` +
+        `'${label}' was started at ${at}, far from its firing at ${firing.toISOString()}; ` +
           "the start is late, or the scheduler has another schedule or zone",
       );
     }
@@ -169,6 +213,7 @@ export class Client implements AsyncDisposable {
   setToken(token: string): void {
     this.#credentials.setToken(token);
     this.#peers.renew();
+    this.#sessions.current?.updateRenewer();
   }
 
   /**
@@ -178,7 +223,7 @@ export class Client implements AsyncDisposable {
    * warns, and the session expires.
    */
   async close(): Promise<void> {
-    const isOwnWork = Held.enclosesCaller(this.#sessions.current);
+    const isOwnWork = enclosingLeases().some((it) => it.session === this.#sessions.current);
     if (!this.#sessions.closed.isSet()) void this.#close();
     const closing = this.#host.during(async () => {
       await waitFor(this.#sessions.context.timeoutMillis, this.#hasClosed);
@@ -202,6 +247,10 @@ export class Client implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
+}
+
+function termsOf(names: string | Names, options: LockOptions): Terms {
+  return Array.isArray(names) ? multiTerms(names, options) : lockTerms(names as string, options);
 }
 
 function checkWork(work: unknown): void {

@@ -1,4 +1,5 @@
-import type { Socket } from "node:net";
+import type { LookupFunction, Socket } from "node:net";
+import { performance, setImmediate } from "./builtins.js";
 import type { Credentials } from "./credentials.js";
 import { dial, upgrade } from "./dial.js";
 import { messageOf, RefusedError } from "./errors.js";
@@ -64,7 +65,7 @@ export class Connection {
     return this.#socket?.connecting ?? false;
   }
 
-  open(credentials: Credentials, turn: number, handshakeMillis: number): void {
+  open(credentials: Credentials, lookup: LookupFunction, handshakeMillis: number): void {
     const tls = credentials.tls();
     const began = performance.now();
     const explained = (problem: string): Error => {
@@ -83,7 +84,7 @@ export class Connection {
     };
     this.token = credentials.token();
     try {
-      const socket = (this.#socket = dial(this.address, turn, tls));
+      const socket = (this.#socket = dial(this.address, lookup, tls));
       socket.on("error", fail).on("close", () => {
         this.close(explained("the connection was closed"));
       });
@@ -154,7 +155,7 @@ export class Connection {
     this.#inFlight.set(++this.#lastId, exchange);
     if (this.#output.push(JSON.stringify({ id: this.#lastId, ...exchange.build() })) > 1) return;
     // One write then carries the requests of all the callers that one read has resumed.
-    process.nextTick(() => {
+    setImmediate(() => {
       if (!this.closed.isSet()) this.#socket?.write(encode(this.#output));
       this.#output = [];
     });

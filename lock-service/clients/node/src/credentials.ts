@@ -1,6 +1,5 @@
-import { X509Certificate } from "node:crypto";
-import { readFileSync, statSync } from "node:fs";
-import { createSecureContext, type SecureContext } from "node:tls";
+import type { SecureContext } from "node:tls";
+import { crypto, fs, path, tls } from "./builtins.js";
 import { checkText, invalid } from "./check.js";
 import { messageOf } from "./errors.js";
 import type { Host } from "./host.js";
@@ -8,81 +7,114 @@ import type { ClientOptions } from "./options.js";
 
 const TOKEN_BYTES_MAX = 8192;
 
+type Texts = readonly (string | undefined)[];
+
+/** Files that are used together, and the last content that could be used. */
+interface Files {
+  readonly paths: Texts;
+  texts: Texts;
+}
+
+/** Plain data, so that another thread can have a copy. */
+export interface Secrets {
+  token: string | Files | undefined;
+  readonly tls: Files | undefined;
+}
+
+/** Fails if the options or their files cannot be used now. */
+export function secretsOf(options: ClientOptions): Secrets {
+  const { token, tokenFile, caFile, certificateFile, keyFile } = options;
+  const usesTls = Boolean(options.tls) || caFile !== undefined;
+  if (token !== undefined && tokenFile !== undefined)
+    throw invalid("set token or tokenFile, not both");
+  if ((certificateFile === undefined) !== (keyFile === undefined)) {
+    throw invalid("a client certificate and its key must be set together");
+  }
+  if (keyFile !== undefined && !usesTls)
+    throw invalid("a client certificate needs a CA file or tls");
+  const given = token === undefined ? undefined : tokenOf([token]);
+  return {
+    token: tokenFile === undefined ? given : filesOf([tokenFile], tokenOf),
+    tls: usesTls ? filesOf([caFile, certificateFile, keyFile], contextOf) : undefined,
+  };
+}
+
 /** The token and the TLS settings for the next connection. */
 export class Credentials {
-  readonly tls: () => SecureContext | undefined;
-  token: () => string | undefined = () => undefined;
+  readonly secrets: Secrets;
+  readonly #host: Host;
+  readonly #warned = new Map<Files, string>();
 
-  constructor(options: ClientOptions, host: Host) {
-    const { token, tokenFile, caFile, certificateFile, keyFile } = options;
-    const usesTls = Boolean(options.tls) || caFile !== undefined;
-    if (token !== undefined && tokenFile !== undefined)
-      throw invalid("set token or tokenFile, not both");
-    if ((certificateFile === undefined) !== (keyFile === undefined)) {
-      throw invalid("a client certificate and its key must be set together");
-    }
-    if (keyFile !== undefined && !usesTls)
-      throw invalid("a client certificate needs a CA file or tls");
-    if (token !== undefined) this.setToken(token);
-    if (tokenFile !== undefined)
-      this.token = reloaded([tokenFile], host, ([text]) => tokenOf(text));
-    this.tls = usesTls
-      ? reloaded([caFile, certificateFile, keyFile], host, contextOf)
-      : () => undefined;
+  constructor(secrets: Secrets, host: Host) {
+    this.secrets = secrets;
+    this.#host = host;
+  }
+
+  token(): string | undefined {
+    const { token } = this.secrets;
+    return typeof token === "object" ? this.#reload(token, tokenOf) : token;
+  }
+
+  tls(): SecureContext | undefined {
+    return this.secrets.tls && this.#reload(this.secrets.tls, contextOf);
   }
 
   setToken(text: string): void {
-    const token = tokenOf(text);
-    this.token = () => token;
+    this.secrets.token = tokenOf([text]);
+  }
+
+  /** If the files cannot be used, it warns once, and uses their previous content. */
+  #reload<T>(files: Files, parse: (texts: Texts) => T): T {
+    try {
+      const value = load(files, parse);
+      this.#warned.delete(files);
+      return value;
+    } catch (error) {
+      const problem = problemOf(files.paths, error);
+      if (this.#warned.get(files) !== problem)
+        this.#host.warn(`${problem}; using the previous content`);
+      this.#warned.set(files, problem);
+      return parse(files.texts);
+    }
   }
 }
 
-function tokenOf(text: unknown): string {
+function tokenOf([text]: Texts): string {
   const token = typeof text === "string" ? text.trim() : "";
   checkText("the token", token, TOKEN_BYTES_MAX);
   return token;
 }
 
-function contextOf(texts: (string | undefined)[]): SecureContext {
+function contextOf(texts: Texts): SecureContext {
   const [ca, cert, key] = texts;
   // Node ignores an empty text, and would then trust its own CAs. It also ignores a malformed CA.
   if (texts.includes("")) throw new Error("a file is empty");
-  if (ca !== undefined) new X509Certificate(ca);
-  return createSecureContext({ ca, cert, key, allowPartialTrustChain: true });
+  if (ca !== undefined) new crypto.X509Certificate(ca);
+  return tls.createSecureContext({ ca, cert, key, allowPartialTrustChain: true });
 }
 
-/** Fails if the files cannot be used now. Later it warns, and returns the previous value. */
-function reloaded<T>(
-  paths: (string | undefined)[],
-  host: Host,
-  parse: (texts: (string | undefined)[]) => T,
-): () => T {
-  const problem = (error: unknown): string =>
-    `cannot use ${paths.filter((path) => path !== undefined).join(", ")}: ${messageOf(error)}`;
-  let texts: (string | undefined)[] = [];
-  let value: T;
-  let warned = "";
-  const load = (): T => {
-    texts = paths.map((path, at) => {
-      if (path === undefined) return undefined;
-      const isUsedPipe = texts[at] !== undefined && !statSync(path).isFile();
-      return isUsedPipe ? texts[at] : readFileSync(path, "utf8");
-    });
-    return parse(texts);
-  };
+function filesOf(names: Texts, parse: (texts: Texts) => unknown): Files {
   try {
-    value = load();
+    // The process may change its directory before the files are read again.
+    const files = { paths: names.map((name) => name && path.resolve(name)), texts: [] };
+    load(files, parse);
+    return files;
   } catch (error) {
-    throw invalid(problem(error));
+    throw invalid(problemOf(names, error));
   }
-  return () => {
-    try {
-      value = load();
-      warned = "";
-    } catch (error) {
-      if (warned !== problem(error)) host.warn(`${problem(error)}; using the previous content`);
-      warned = problem(error);
-    }
-    return value;
-  };
+}
+
+function load<T>(files: Files, parse: (texts: Texts) => T): T {
+  const texts = files.paths.map((name, at) => {
+    if (name === undefined) return undefined;
+    const isUsedPipe = files.texts[at] !== undefined && !fs.statSync(name).isFile();
+    return isUsedPipe ? files.texts[at] : fs.readFileSync(name, "utf8");
+  });
+  const value = parse(texts);
+  files.texts = texts;
+  return value;
+}
+
+function problemOf(paths: Texts, error: unknown): string {
+  return `cannot use ${paths.filter((name) => name !== undefined).join(", ")}: ${messageOf(error)}`;
 }

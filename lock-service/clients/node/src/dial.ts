@@ -1,52 +1,51 @@
-import { lookup } from "node:dns";
-import { request } from "node:http";
-import { connect, isIP, type LookupFunction, type Socket } from "node:net";
-import { connect as connectTls, type SecureContext } from "node:tls";
+import type { LookupFunction, Socket } from "node:net";
+import type { SecureContext } from "node:tls";
+import { http, net, tls } from "./builtins.js";
 import { RefusedError } from "./errors.js";
+import type { Host } from "./host.js";
+import { resolve } from "./names.js";
 import { parseAddress } from "./settings.js";
 
 const PROBLEM_BYTES_MAX = 8192;
 
-/**
- * Opens a socket that keeps no process alive once it has connected.
- *
- * @param turn selects the first of a name's addresses, so that a peer that hangs hides no other
- */
+/** Opens a socket that keeps no process alive once it has connected. */
 export function dial(
   address: string,
-  turn: number,
+  lookup: LookupFunction,
   secureContext: SecureContext | undefined,
 ): Socket {
   const target = parseAddress(address);
   if (!target) throw new Error("the address is malformed");
   const options = {
     ...target,
-    lookup: rotatedLookup(turn),
+    lookup,
     autoSelectFamily: true,
     autoSelectFamilyAttemptTimeout: 1000,
   };
   const socket = secureContext
-    ? connectTls({
+    ? tls.connect({
         ...options,
-        ...(isIP(target.host) ? {} : { servername: target.host }),
+        ...(net.isIP(target.host) ? {} : { servername: target.host }),
         secureContext,
         rejectUnauthorized: true, // even with NODE_TLS_REJECT_UNAUTHORIZED=0
       })
-    : connect(options);
+    : net.connect(options);
   // Node replaces the socket's handle for each address that it tries.
   return socket.once("connect", () => socket.setNoDelay().unref());
 }
 
-function rotatedLookup(turn: number): LookupFunction {
-  return (host, options, callback) => {
-    lookup(host, { ...options, all: true }, (error, found) => {
-      if (error) {
-        callback(error, []);
-        return;
-      }
-      const sorted = found.toSorted((a, b) => a.address.localeCompare(b.address));
-      callback(null, [...sorted.splice(turn % sorted.length), ...sorted]);
-    });
+/** @param turn selects the first of a name's addresses, so that a peer that hangs hides no other */
+export function rotatedLookup(turn: number, host: Host): LookupFunction {
+  return (name, _options, callback) => {
+    resolve(name, host).then(
+      (found) => {
+        const sorted = found.toSorted((a, b) => a.address.localeCompare(b.address));
+        callback(null, [...sorted.splice(turn % sorted.length), ...sorted]);
+      },
+      (error: unknown) => {
+        callback(error as Error, []);
+      },
+    );
   };
 }
 
@@ -58,7 +57,8 @@ export function upgrade(
   onError: (error: Error) => void,
 ): void {
   const headers = { Host: address, Connection: "Upgrade", Upgrade: "holdfast/1" };
-  request({ createConnection: () => socket, path: "/v1/stream", headers })
+  http
+    .request({ createConnection: () => socket, path: "/v1/stream", headers })
     .on("error", onError)
     .on("upgrade", (response, _socket, head) => {
       if (response.headers.upgrade === "holdfast/1") onUpgrade(head);

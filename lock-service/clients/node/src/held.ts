@@ -1,56 +1,92 @@
-import { AsyncLocalStorage } from "node:async_hooks";
-import { addAbortListener } from "node:events";
+import type { AsyncResource } from "node:async_hooks";
+import type { Granted } from "./acquisition.js";
+import { asyncHooks, performance } from "./builtins.js";
 import { LeaseLostError, type LossReason, messageOf, OutcomeUnknownError } from "./errors.js";
-import type { Outcome } from "./holds.js";
+import type { Ending, Outcome } from "./holds.js";
 import { waitFor } from "./latch.js";
-import type { JobLease, Lease } from "./lease.js";
-import type { Message } from "./protocol.js";
+import type { LeaseState } from "./lease.js";
+import { enclose, type Enclosing } from "./nesting.js";
+import type { Grant } from "./protocol.js";
 import type { Session } from "./session.js";
+import type { Terms } from "./terms.js";
+import { after } from "./time.js";
+import { finish } from "./unfinished.js";
 
-/** The leases whose work has led to the running code. */
-const enclosing = new AsyncLocalStorage<readonly Held[]>();
-
-/** The implementation of a lease. */
-export class Held implements Lease {
-  readonly lock: string;
-  readonly token: number;
-  readonly #session: Session;
+/** The life of a lease: its validity, its work and its release. It is lost with any of its grants. */
+export class Held implements LeaseState, Enclosing {
+  readonly #granted: Granted;
   readonly #isScoped: boolean;
   readonly #atRisk: (() => unknown)[] = [];
-  #controller: AbortController | undefined;
+  /** Listeners of the signal run in the context of the code that first asked for it. */
+  #signal: { controller: AbortController; context: AsyncResource } | undefined;
   #lost: LeaseLostError | undefined;
   /** Why the work must stop, although its lock stays held. */
   #stop: { reason: unknown } | undefined;
   #ending: Promise<void> | undefined;
+  #cancelTimer: (() => void) | undefined;
+  /** Whether the maximum hold time has released the locks. */
+  #hasExpired = false;
 
-  constructor(session: Session, lock: string, token: number, isScoped: boolean) {
-    this.lock = lock;
-    this.token = token;
-    this.#session = session;
+  constructor(granted: Granted, isScoped: boolean) {
+    this.#granted = granted;
     this.#isScoped = isScoped;
-    session.holds.add({
-      lock,
-      token,
-      isScoped,
-      onClose: () => {
-        this.#close();
-      },
-      onAtRisk: () => {
-        for (const listener of this.#atRisk) session.host.background(listener);
-      },
-      onLost: (reason) => {
-        this.#lose(reason);
-      },
+    const { session, grants } = granted;
+    for (const grant of grants) {
+      session.holds.add({
+        lock: grant.lock,
+        token: grant.token,
+        isScoped,
+        onClose: () => {
+          this.#close();
+        },
+        onAtRisk: () => {
+          if (grant !== grants[0]) return;
+          for (const listener of this.#atRisk) session.host.background(listener);
+        },
+        onLost: (reason) => {
+          this.#lose(reason);
+        },
+      });
+    }
+    if (granted.holdMillis !== Infinity) this.#watchHoldTime();
+  }
+
+  get session(): Session {
+    return this.#granted.session;
+  }
+
+  get terms(): Terms {
+    return this.#granted.terms;
+  }
+
+  get hasEnded(): boolean {
+    return this.#ending !== undefined;
+  }
+
+  #watchHoldTime(): void {
+    const left = this.#holdTimeLeft();
+    if (left <= 0) return;
+    this.#cancelTimer = after(left, () => {
+      this.#watchHoldTime();
     });
   }
 
-  /** Whether the running code belongs to work that holds a lock of this session. */
-  static enclosesCaller(session: Session | undefined): boolean {
-    return enclosing.getStore()?.some((it) => it.#session === session && !it.#ending) ?? false;
+  /** At the maximum hold time, it releases the locks even if the work hangs. */
+  #holdTimeLeft(): number {
+    const { holdMillis, arrived, grants, terms } = this.#granted;
+    const left = holdMillis === Infinity ? holdMillis : holdMillis - arrived.ageMillis();
+    if (left > 0) return left;
+    if (!this.#hasExpired && !this.#ending && !this.session.loss) {
+      this.#hasExpired = true;
+      const ending: Ending = { outcome: terms.job && "failed", maxHold: true };
+      for (const grant of grants) this.session.holds.release(grant, ending);
+      this.#lose("hold-expired");
+    }
+    return 0;
   }
 
   #close(): void {
-    if (this.#isScoped) this.stop(new LeaseLostError(this.lock, "closed"));
+    if (this.#isScoped) this.stop(new LeaseLostError(this.terms.label, "closed"));
     else this.#lose("closed");
   }
 
@@ -58,20 +94,30 @@ export class Held implements Lease {
   protected stop(reason: unknown): void {
     if (this.#ending ?? this.#stop) return;
     this.#stop = { reason };
-    this.#controller?.abort(reason);
+    this.#abort(reason);
   }
 
   #lose(reason: LossReason): void {
-    this.#lost ??= new LeaseLostError(this.lock, reason);
-    this.#controller?.abort(this.#lost);
+    // After blocking work, the service's end of the hold can be read before the timer runs.
+    if (reason === "revoked") this.#holdTimeLeft();
+    if (this.session.loss) this.#cancelTimer?.();
+    this.#lost ??= new LeaseLostError(this.terms.label, reason);
+    this.#abort(this.#lost);
+  }
+
+  #abort(reason: unknown): void {
+    this.#signal?.context.runInAsyncScope(() => this.#signal?.controller.abort(reason));
   }
 
   get signal(): AbortSignal {
-    this.#controller ??= new AbortController();
+    this.#signal ??= {
+      controller: new AbortController(),
+      context: new asyncHooks.AsyncResource("holdfast"),
+    };
     this.remainingMillis();
-    if (this.#stop) this.#controller.abort(this.#stop.reason);
-    if (this.#lost) this.#controller.abort(this.#lost);
-    return this.#controller.signal;
+    if (this.#stop) this.#abort(this.#stop.reason);
+    if (this.#lost) this.#abort(this.#lost);
+    return this.#signal.controller.signal;
   }
 
   isValid(): boolean {
@@ -79,16 +125,18 @@ export class Held implements Lease {
   }
 
   remainingMillis(): number {
-    const left = this.#session.remainingMillis();
+    const { session } = this;
+    const left = Math.min(session.remainingMillis(), this.#holdTimeLeft());
     // The session reports its end to one lease after another, and a listener may use a later one.
-    if (this.#session.loss && !this.#ending) this.#lose(this.#session.loss);
-    if (this.#session.isClosing && !this.#ending) this.#close();
-    return (this.#lost ?? this.#ending) || this.#session.isClosing ? 0 : left;
+    if (session.loss && !this.#ending) this.#lose(session.loss);
+    if (session.isClosing && !this.#ending) this.#close();
+    return (this.#lost ?? this.#ending) || session.isClosing ? 0 : left;
   }
 
   onAtRisk(listener: () => unknown): void {
-    if (this.isValid() && this.#session.isAtRisk) this.#session.host.background(listener);
-    this.#atRisk.push(listener);
+    const bound = asyncHooks.AsyncResource.bind(listener);
+    if (this.isValid() && this.session.isAtRisk) this.session.host.background(bound);
+    this.#atRisk.push(bound);
   }
 
   release(): Promise<void> {
@@ -96,39 +144,47 @@ export class Held implements Lease {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.release();
+    return this.complete();
   }
 
-  /** The first call decides the outcome. */
-  end(outcome: Outcome | undefined): Promise<void> {
+  /** The first call decides the outcome, and for how long its confirmation is awaited. */
+  protected end(outcome?: Outcome, waitMillis = this.session.timeoutMillis): Promise<void> {
     this.remainingMillis(); // A loss during blocking work is found here.
-    return (this.#ending ??= this.#end(outcome));
+    return (this.#ending ??= this.#end(outcome, waitMillis));
   }
 
-  async #end(outcome: Outcome | undefined): Promise<void> {
-    const { holds, peers, timeoutMillis } = this.#session;
+  async #end(outcome: Outcome | undefined, waitMillis: number): Promise<void> {
+    const { holds, peers } = this.session;
+    const { label } = this.terms;
+    this.#cancelTimer?.();
     // Work whose lease was lost never reports a success.
-    const release = holds.release(this, this.#lost && outcome === "succeeded" ? "failed" : outcome);
+    const ending = { outcome: this.#lost && outcome === "succeeded" ? "failed" : outcome } as const;
+    const grants: readonly Grant[] = this.#hasExpired ? [] : this.#granted.grants;
+    const releases = grants.map((grant) => holds.release(grant, ending));
     if (this.#lost) throw this.#lost;
-    await waitFor(outcome === "succeeded" ? Infinity : timeoutMillis, release);
-    if (release.wasRevoked) throw new LeaseLostError(this.lock, "revoked");
-    if (release.failure) throw release.failure;
-    if (!release.isSet()) {
-      throw new OutcomeUnknownError(
-        `the release of '${this.lock}' is not confirmed yet${peers.troubles()}`,
-      );
+    const deadline = performance.now() + waitMillis;
+    for (const release of releases) await waitFor(deadline - performance.now(), release);
+    for (const { wasRevoked, failure } of releases) {
+      if (wasRevoked) throw new LeaseLostError(label, "revoked");
+      if (failure instanceof LeaseLostError) throw failure;
+    }
+    for (const release of releases) {
+      if (release.failure) throw release.failure;
+      if (!release.isSet())
+        throw new OutcomeUnknownError(
+          `the release of '${label}' is not confirmed yet${peers.troubles()}`,
+        );
     }
   }
 
-  /** Calls `work`, and releases when it has settled. Its error takes precedence over a loss. */
+  /** Calls `work`, and releases when it has finished. Its error takes precedence over a loss. */
   async run<T>(work: (lease: this) => T): Promise<Awaited<T>> {
     // Other code can run or block between the grant and this.
     if (this.#isStopped()) return this.#fail(this.abandon());
     if (!this.isValid()) await this.release(); // It reports the loss.
     let value;
     try {
-      const open = enclosing.getStore()?.filter((it) => !it.#ending) ?? [];
-      value = await enclosing.run([...open, this], work, this);
+      value = await finish(await enclose(this, work));
     } catch (error) {
       await this.release().catch(() => undefined);
       throw error;
@@ -160,75 +216,12 @@ export class Held implements Lease {
   }
 
   /** The work was protected to its end, so a release that is merely unconfirmed does not fail it. */
-  async complete(): Promise<void> {
+  protected async complete(): Promise<void> {
     try {
-      await this.release();
+      await this.end(undefined, this.session.timeoutMillis / 3);
     } catch (error) {
       if (!(error instanceof OutcomeUnknownError)) throw error;
-      this.#session.host.warn(messageOf(error));
+      this.session.host.warn(messageOf(error));
     }
-  }
-}
-
-export class HeldPeriod extends Held implements JobLease {
-  readonly period: Date;
-  readonly attempt: number;
-  readonly #session: Session;
-  #hasFailed = false;
-
-  constructor(session: Session, lock: string, token: number, granted: Message) {
-    super(session, lock, token, true);
-    this.#session = session;
-    this.period = new Date(granted.period ?? NaN);
-    this.attempt = granted.attempt ?? 1;
-  }
-
-  override release(): Promise<void> {
-    this.#hasFailed ||= this.isValid();
-    return this.end("failed");
-  }
-
-  /** As `run`. A timeout only limits the wait, so it does not stop the work. */
-  async runJob<T>(work: (lease: this) => T, signal: AbortSignal | undefined): Promise<Awaited<T>> {
-    const onAbort = (): void => {
-      const reason = signal?.reason as { name?: unknown } | null;
-      if (reason?.name !== "TimeoutError") this.stop(reason);
-    };
-    if (signal?.aborted) onAbort();
-    const listener = signal && addAbortListener(signal, onAbort);
-    try {
-      return await this.run(work);
-    } finally {
-      listener?.[Symbol.dispose]();
-    }
-  }
-
-  protected override abandon(): Promise<void> {
-    return this.giveBack();
-  }
-
-  protected override releaseStopped(): Promise<void> {
-    this.#session.host.warn(
-      `the job '${this.lock}' has returned after lease.signal was aborted, which records a ` +
-        "failure; if it finishes regardless, it must call lease.succeed()",
-    );
-    return this.release();
-  }
-
-  succeed(): Promise<void> {
-    return this.end("succeeded");
-  }
-
-  giveBack(): Promise<void> {
-    return this.end("given-back");
-  }
-
-  override complete(): Promise<void> {
-    if (this.#hasFailed) {
-      this.#session.host.warn(
-        `the job '${this.lock}' has released its own lease, which records a failure`,
-      );
-    }
-    return this.end("succeeded");
   }
 }

@@ -6,11 +6,18 @@ import {
   OutcomeUnknownError,
   SessionEnded,
 } from "./errors.js";
+import { retryMillis } from "./keep-alive.js";
 import { Latch, waitFor } from "./latch.js";
 import { errorOf, type Grant, type Message } from "./protocol.js";
 import type { Session } from "./session.js";
 
 export type Outcome = "succeeded" | "failed" | "given-back";
+
+/** What a release says about its hold. */
+export interface Ending {
+  readonly outcome?: Outcome | undefined;
+  readonly maxHold?: true;
+}
 
 /** The session's side of a lease. */
 export interface Hold extends Grant {
@@ -24,7 +31,7 @@ export interface Hold extends Grant {
 /** Is set when the hold is gone. Without `failure`, this release has ended it. */
 export type Release = Latch & { failure?: Error; wasRevoked?: boolean };
 
-const keyOf = ({ lock, token }: Grant): string => `${token} ${lock}`;
+export const keyOf = ({ lock, token }: Grant): string => `${token} ${lock}`;
 
 /**
  * Makes a session's leases and the service's holds converge. It releases a hold only if the service
@@ -98,7 +105,7 @@ export class Holds {
       return;
     }
     for (const acquire of this.#session.pending.values()) {
-      if (acquire.lock === grant.lock) acquire.revoked.push(grant.token);
+      if (acquire.locks.includes(grant.lock)) acquire.revoked.push(keyOf(grant));
     }
   }
 
@@ -130,7 +137,7 @@ export class Holds {
   }
 
   /** Starts the release of a hold, unless it is in flight. It ends only with the hold or the session. */
-  release(grant: Grant, outcome?: Outcome): Release {
+  release(grant: Grant, ending: Ending = {}): Release {
     const { host, unsettled } = this.#session;
     const key = keyOf(grant);
     this.#remove(grant);
@@ -138,11 +145,11 @@ export class Holds {
     if (known) return known;
     const release: Release = new Latch();
     this.#releases.set(key, release);
-    if (outcome || this.#stopped.has(key)) unsettled.add(release);
+    if (ending.outcome || this.#stopped.has(key)) unsettled.add(release);
     host.retain();
     host.background(async () => {
       try {
-        await this.#repeatRelease(grant, outcome);
+        await this.#repeatRelease(grant, ending);
       } catch (error) {
         release.failure = error as Error;
       }
@@ -155,12 +162,18 @@ export class Holds {
   }
 
   /** Each round has a new request id, because the old one may replay a refusal. The token makes that safe. */
-  async #repeatRelease({ lock, token }: Grant, outcome: Outcome | undefined): Promise<void> {
+  async #repeatRelease({ lock, token }: Grant, { outcome, maxHold }: Ending): Promise<void> {
     const session = this.#session;
     for (let uncertain = false, round = 0; ; round++) {
       const id = (await session.ids.open(session.ended)) ?? 0;
-      const call = new Call(session, () =>
-        session.numbered(id, { op: "release", lock, token, outcome }),
+      const call = new Call(session, (level) =>
+        session.numbered(id, {
+          op: "release",
+          lock,
+          token,
+          outcome,
+          maxHold: level >= 11 ? maxHold : undefined,
+        }),
       );
       let response: Message | undefined;
       let problem: unknown;
@@ -188,7 +201,7 @@ export class Holds {
           `retrying the release of '${lock}': ${messageOf(response ? errorOf(response) : problem)}`,
         );
       }
-      await waitFor(session.retryMillis, session.ended);
+      await waitFor(retryMillis(session), session.ended);
     }
   }
 }

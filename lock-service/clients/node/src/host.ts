@@ -1,4 +1,4 @@
-import { inspect } from "node:util";
+import { asyncHooks, clearInterval, setInterval, util } from "./builtins.js";
 
 /**
  * The client's relation to its process. No socket or timer of the client keeps the process alive,
@@ -6,6 +6,8 @@ import { inspect } from "node:util";
  */
 export class Host {
   readonly #onWarning: (message: string) => unknown;
+  /** That of the client's creator. */
+  readonly #context = new asyncHooks.AsyncResource("holdfast");
   #open = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -17,8 +19,14 @@ export class Host {
     return this.#open === 0;
   }
 
+  /** Starts what outlives a call, so that it neither keeps nor shows the caller's `AsyncLocalStorage`. */
+  detached<T>(start: () => T): T {
+    return this.#context.runInAsyncScope(start);
+  }
+
   retain(): void {
-    if (this.#open++ === 0) this.#timer = setInterval(() => undefined, 3_600_000);
+    if (this.#open++ === 0)
+      this.#timer = this.detached(() => setInterval(() => undefined, 3_600_000));
   }
 
   release(): void {
@@ -35,17 +43,14 @@ export class Host {
   }
 
   warn(message: string): void {
-    Promise.resolve(`holdfast: ${message}`)
-      .then(this.#onWarning)
-      .catch(() => undefined); // A logger that fails leaves no place to report it.
+    this.detached(() => Promise.resolve(message).then(this.#onWarning)).catch(() => undefined); // A logger that fails leaves no place to report it.
   }
 
   /** Runs a task or a callback of the application, whose failure must not end the process. */
   background(task: () => unknown): void {
-    Promise.resolve()
-      .then(task)
+    this.detached(() => Promise.resolve().then(task))
       .catch((error: unknown) => {
-        this.warn(`a callback or background task failed: ${inspect(error)}`);
+        this.warn(`a callback or background task failed: ${util.inspect(error)}`);
       })
       .catch(() => undefined); // Even describing what the application has thrown can fail.
   }

@@ -1,10 +1,10 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 
-/** One hold of a lock. It keeps the process alive until it is released or lost. */
-export interface Lease extends AsyncDisposable {
-  readonly lock: string;
-  /** The fencing token. Send it with each write, to a resource that rejects a lower one. */
-  readonly token: number;
+/**
+ * What all leases have. A lease keeps the process alive until it is released or lost. Its disposal
+ * is a release that rejects only if the lease was lost.
+ */
+export interface LeaseState extends AsyncDisposable {
   /**
    * Is aborted with a `LeaseLostError` when the lease is lost or the client is closed, but not by a
    * release. That of a job also follows the `signal` of its call. After blocking work, a reference
@@ -23,6 +23,19 @@ export interface Lease extends AsyncDisposable {
    * A further call has the same result.
    */
   release(): Promise<void>;
+}
+
+/** One hold of a lock. */
+export interface Lease extends LeaseState {
+  readonly lock: string;
+  /** The fencing token. Send it with each write, to a resource that rejects a lower one. */
+  readonly token: number;
+}
+
+/** The holds of several locks. It is lost with any of them, and keeps the others until its release. */
+export interface MultiLease extends LeaseState {
+  /** The fencing token of one of its locks. Each lock has tokens of its own. */
+  tokenOf(lock: string): number;
 }
 
 /** The lease of a job's period. Releasing it from the job records a failure. */

@@ -20,6 +20,11 @@ export interface ClientOptions {
   certificateFile?: string | undefined;
   /** A PEM file with the certificate's unencrypted key. */
   keyFile?: string | undefined;
+  /**
+   * False starts no worker thread, for a platform that forbids them. Work that blocks the event loop
+   * for a TTL then loses its lock.
+   */
+  renewInWorker?: boolean | undefined;
   /** Receives warnings, such as the cause of a loss; `console.warn` by default. */
   onWarning?: ((message: string) => unknown) | undefined;
   /** Is called when the session, and so every lease, is lost. The next acquire opens a new one. */
@@ -37,6 +42,8 @@ export interface WaitOptions {
   signal?: AbortSignal | undefined;
   /** A label of the hold that operators see. */
   owner?: string | undefined;
+  /** After this time the lease is lost and the lock released, even if the work hangs. */
+  maxHoldMillis?: number | undefined;
 }
 
 /** The options of a lock. */
@@ -47,6 +54,8 @@ export interface LockOptions extends WaitOptions {
   limit?: number | undefined;
   /** The number of permits to acquire; 1 by default. */
   permits?: number | undefined;
+  /** What `read` shows while this exclusive hold lasts, such as a leader's address. */
+  value?: string | undefined;
 }
 
 /** The options of a job. Exactly one of `cron`, `every` and `period` names its period. */

@@ -1,9 +1,12 @@
 import { Addresses } from "./addresses.js";
+import { performance } from "./builtins.js";
 import { Connection, type ConnectionListener, type Exchange } from "./connection.js";
-import type { Credentials } from "./credentials.js";
+import type { Credentials, Secrets } from "./credentials.js";
+import { rotatedLookup } from "./dial.js";
 import { ClientClosedError, messageOf, RefusedError } from "./errors.js";
 import type { Host } from "./host.js";
 import { Latch, waitFor } from "./latch.js";
+import { type Known, knownNames, remember, resolveAhead } from "./names.js";
 import { errorOf, type Message, NOBODY } from "./protocol.js";
 import type { Settings } from "./settings.js";
 import { after, backoff } from "./time.js";
@@ -17,6 +20,15 @@ const REDIAL_MILLIS = 100;
 const CANDIDATES_MAX = 16;
 /** A client with fewer served requests may be short-lived, so the leader is not worth a connection. */
 const WARM_REQUESTS = 16;
+
+/** What another thread needs to reach the same cluster. */
+export interface Routes {
+  readonly settings: Settings;
+  readonly secrets: Secrets;
+  readonly cluster: string | undefined;
+  readonly members: readonly string[];
+  readonly names: Known;
+}
 
 const isOverload = (cause: unknown): boolean =>
   cause instanceof RefusedError && cause.code === "overloaded";
@@ -84,6 +96,27 @@ export class Peers implements ConnectionListener {
     this.#overdueMillis = Math.min(250, settings.ttlMillis / 20, settings.timeoutMillis / 20);
   }
 
+  get routes(): Routes {
+    return {
+      settings: this.#settings,
+      secrets: this.#credentials.secrets,
+      cluster: this.#cluster,
+      members: this.addresses.members,
+      names: knownNames(),
+    };
+  }
+
+  adopt({ cluster, members, names }: Routes): void {
+    this.#cluster = cluster;
+    this.addresses.learn(members);
+    remember(names);
+  }
+
+  /** So that a failover needs no lookup, which the application's work may delay. */
+  resolveNames(): Promise<void> {
+    return resolveAhead(this.addresses.hosts, this.#host);
+  }
+
   /** Whether a peer has reported overload within the last timeout. */
   get areOverloaded(): boolean {
     return performance.now() < this.#overloadedUntil;
@@ -139,10 +172,12 @@ export class Peers implements ConnectionListener {
 
   #stepSoon(): void {
     if (this.#isClosed) return;
-    this.#cancelStep ??= after(STEP_MILLIS, () => {
-      this.#cancelStep = undefined;
-      this.#step();
-    });
+    this.#cancelStep ??= this.#host.detached(() =>
+      after(STEP_MILLIS, () => {
+        this.#cancelStep = undefined;
+        this.#step();
+      }),
+    );
   }
 
   #step(): void {
@@ -206,7 +241,10 @@ export class Peers implements ConnectionListener {
     const line = (this.#lastDialed = new Line(address, this));
     this.#candidates.add(line);
     const handshakeMillis = Math.min(Math.max(timeoutMillis, 10_000), 30_000);
-    line.open(this.#credentials, this.addresses.take(address), handshakeMillis);
+    const lookup = rotatedLookup(this.addresses.take(address), this.#host);
+    this.#host.detached(() => {
+      line.open(this.#credentials, lookup, handshakeMillis);
+    });
   }
 
   #use(line: Line): void {
@@ -221,6 +259,7 @@ export class Peers implements ConnectionListener {
     members.on(() => {
       const peers = members.response?.peers;
       if (peers) this.addresses.learn(peers.flatMap((peer) => peer.clientAddress ?? []));
+      if (!this.#host.isIdle) void this.resolveNames();
     });
     this.#choose();
   }

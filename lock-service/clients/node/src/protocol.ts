@@ -4,7 +4,7 @@ import { type HoldfastError, OutcomeUnknownError, RefusedError } from "./errors.
 export const NOBODY = Number.MAX_SAFE_INTEGER;
 
 /** A request without its `id`. */
-export type Request = Record<string, string | number | boolean | undefined>;
+export type Request = Record<string, string | readonly string[] | number | boolean | undefined>;
 
 /** Names one hold. */
 export interface Grant {
@@ -52,6 +52,16 @@ export interface Message extends Skip {
   readonly attempt?: number;
   readonly unconfirmed?: boolean;
   readonly skipped?: Skip;
+  readonly index?: number;
+
+  readonly holders?: readonly {
+    readonly token: number;
+    readonly owner: string;
+    readonly client?: string;
+    readonly revoked?: boolean;
+  }[];
+  readonly waiting?: number;
+  readonly value?: string;
 }
 
 export function refusesCredentials({ error }: Message): boolean {

@@ -1,13 +1,19 @@
+import { performance } from "./builtins.js";
 import { Call, type Route } from "./call.js";
 import type { Connection } from "./connection.js";
 import { type LossReason, SessionEnded } from "./errors.js";
 import { Holds } from "./holds.js";
 import type { Host } from "./host.js";
+import { keepAlive, lifeMillis, type Renewable, retryMillis } from "./keep-alive.js";
 import { Latch, waitFor, within } from "./latch.js";
 import type { Peers } from "./peers.js";
 import { errorOf, type Message, type Request } from "./protocol.js";
+import type { Renewer } from "./renewer.js";
 import { RequestIds } from "./request-ids.js";
 import { Moment } from "./time.js";
+
+/** A grant is read at most a few keep-alives after it was made, or else counts as older. */
+const RENEWALS_KEPT = 4;
 
 /** What all sessions of a client share. */
 export interface Context extends Route {
@@ -16,9 +22,9 @@ export interface Context extends Route {
 
 /** An acquire that has not ended. */
 export interface Pending {
-  readonly lock: string;
-  /** Tokens whose loss was reported before their grant. */
-  readonly revoked: number[];
+  readonly locks: readonly string[];
+  /** The keys of holds whose loss was reported before their grant. */
+  readonly revoked: string[];
   onEvent(event: Message): void;
   /** Its grant may have been missed. */
   askAgain(): void;
@@ -28,7 +34,7 @@ export interface Pending {
  * A session's life counts from the sending of the last acknowledged keep-alive. The service counts
  * from a later moment, so the client knows of a loss first, even without a network.
  */
-export class Session implements Context {
+export class Session implements Context, Renewable {
   readonly peers: Peers;
   readonly timeoutMillis: number;
   readonly host: Host;
@@ -44,39 +50,91 @@ export class Session implements Context {
   isClosing = false;
   /** How many losses the keep-alives could not list. */
   lostOmitted = 0;
-  readonly #cluster: string | undefined;
-  readonly #ttlMillis: number;
-  #renewed: Moment;
+  readonly cluster: string | undefined;
+  readonly ttlMillis: number;
+  renewed: Moment;
+  /** The latest acknowledged keep-alives, newest first, with the log index of each response. */
+  #renewals: { sent: Moment; index: number }[] = [];
+  readonly #renewer: Renewer | undefined;
   #watchDueAt = performance.now();
   #attached: Connection | undefined;
   #mustAttach = true;
   #mustCheck = false;
 
-  constructor(context: Context, id: number, ttlMillis: number, opening: Call) {
+  constructor(
+    context: Context,
+    id: number,
+    ttlMillis: number,
+    opening: Call,
+    renewer: Renewer | undefined,
+  ) {
     ({ peers: this.peers, timeoutMillis: this.timeoutMillis, host: this.host } = context);
     this.id = id;
-    this.#ttlMillis = ttlMillis;
-    this.#cluster = opening.connection?.welcome?.cluster;
-    this.#renewed = opening.firstSent; // A retry finds the session of the first attempt.
+    this.ttlMillis = ttlMillis;
+    this.cluster = opening.connection?.welcome?.cluster;
+    this.renewed = opening.firstSent; // A retry finds the session of the first attempt.
+    this.#renewer = renewer;
+    this.updateRenewer();
     this.host.background(() => this.#watchClocks());
-    this.host.background(() => this.peers.needed(() => this.#keepAlive(opening.connection)));
+    this.host.background(() => keepAlive(this, opening.connection));
   }
 
-  get retryMillis(): number {
-    return Math.min(this.#ttlMillis / 24, 1000);
+  get mustRepeat(): boolean {
+    return this.#mustAttach;
+  }
+
+  /** The worker thread takes over if this is not repeated when the next keep-alive is due. */
+  updateRenewer(): void {
+    if (this.remainingMillis() === 0) return;
+    const { id, ttlMillis, cluster, renewed } = this;
+    this.#renewer?.send({ id, ttlMillis, cluster, renewed, routes: this.peers.routes });
+  }
+
+  /**
+   * A keep-alive of the worker thread counts together with the losses that it lists, so a forced
+   * release ends its lease even while the event loop is blocked. One that omits new losses does not
+   * count, because only this thread can look for them.
+   */
+  #readRenewer(): void {
+    const responses = [];
+    for (const report of this.#renewer?.reports() ?? []) {
+      if ("warning" in report) {
+        this.host.warn(`in the worker thread, ${report.warning}`);
+      } else if ((report.response.lostOmitted ?? 0) <= this.lostOmitted) {
+        if (report.response.ok) this.#noteRenewal(new Moment(report.sent), report.response);
+        responses.push(report.response);
+      }
+    }
+    // Listeners run only now, because they may read the validity.
+    for (const response of responses) {
+      if (this.#accepts(response))
+        for (const grant of response.lost ?? []) this.holds.revoke(grant);
+    }
+  }
+
+  #noteRenewal(sent: Moment, { index = Infinity }: Message): void {
+    if (sent.monotonic <= this.renewed.monotonic) return;
+    this.renewed = sent;
+    this.#renewals = [{ sent, index }, ...this.#renewals].slice(0, RENEWALS_KEPT);
+  }
+
+  /** A late moment at which the log had not reached this index. */
+  momentBefore(index: number): Moment | undefined {
+    return this.#renewals.find((it) => it.index < index)?.sent;
   }
 
   /** How long the session certainly lives. It reads the clocks, and acts on the time that has passed. */
   remainingMillis(): number {
+    if (!this.loss && this.renewed.ageMillis() >= this.ttlMillis / 3) this.#readRenewer();
     if (this.loss) return 0;
-    const age = this.#renewed.ageMillis();
-    const left = this.#ttlMillis * 0.95 - age;
+    const left = lifeMillis(this);
     if (left <= 0) {
       this.end("expired");
       return 0;
     }
+    const age = this.renewed.ageMillis();
     const wasAtRisk = this.isAtRisk;
-    this.isAtRisk = age >= (this.#ttlMillis * 2) / 3;
+    this.isAtRisk = age >= (this.ttlMillis * 2) / 3;
     if (this.isAtRisk && !wasAtRisk) {
       this.#warn(`is at risk: no keep-alive was acknowledged for ${Math.round(age)} ms`);
       this.holds.warnAll();
@@ -88,6 +146,7 @@ export class Session implements Context {
     if (this.loss) return;
     this.loss = reason;
     if (reason !== "closed") this.#warn(`is lost (${reason})`);
+    this.#renewer?.close();
     this.ended.set();
     this.holds.loseAll(reason);
   }
@@ -96,51 +155,37 @@ export class Session implements Context {
   #warn(what: string): void {
     if (this.host.isIdle) return;
     const late = Math.round(performance.now() - this.#watchDueAt);
-    const blocked = `; the event loop was blocked or the process paused for at least ${late} ms`;
+    const blocked = `; the process was paused or the event loop blocked for at least ${late} ms`;
     this.host.warn(
-      `session ${this.id} ${what}${late > this.#ttlMillis / 10 ? blocked : this.peers.troubles()}`,
+      `session ${this.id} ${what}${late > this.ttlMillis / 10 ? blocked : this.peers.troubles()}`,
     );
   }
 
   /** Timers stop in a suspend, so it looks at least every second. */
   async #watchClocks(): Promise<void> {
     for (let left; (left = this.remainingMillis()) > 0;) {
-      const next = this.isAtRisk ? left : (this.#ttlMillis * 2) / 3 - this.#renewed.ageMillis();
-      const pause = Math.min(next, this.#ttlMillis / 6, 1000);
+      const next = this.isAtRisk ? left : (this.ttlMillis * 2) / 3 - this.renewed.ageMillis();
+      const pause = Math.min(next, this.ttlMillis / 6, 1000);
       this.#watchDueAt = performance.now() + pause;
       await waitFor(pause, this.ended);
     }
   }
 
-  async #keepAlive(first: Connection | undefined): Promise<void> {
-    let connection = first;
-    for (let isRenewed = true; ;) {
-      const pause = isRenewed ? this.#ttlMillis / 3 - this.#renewed.ageMillis() : this.retryMillis;
-      await waitFor(pause, this.ended, ...(connection ? [connection.closed] : []));
-      connection = await this.peers.connection(this.ended).catch(() => undefined);
-      if (connection) this.#enter(connection);
-      if (this.remainingMillis() === 0) return;
-      isRenewed = connection !== undefined && (await this.#renew(connection));
-    }
+  prepare(connection: Connection | undefined): void {
+    if (connection) this.#enter(connection);
+    this.remainingMillis();
   }
 
-  /** A response counts even if it arrives after the next keep-alive was sent. */
-  async #renew(connection: Connection): Promise<boolean> {
-    const sent = new Moment();
-    const exchange = connection.sendNow({ op: "keepAlive", session: this.id });
-    exchange.on(() => {
-      const { response } = exchange;
-      if (!this.#accepts(response)) return;
-      if (sent.monotonic > this.#renewed.monotonic) this.#renewed = sent;
-      for (const grant of response.lost ?? []) this.holds.revoke(grant);
-      if ((response.lostOmitted ?? 0) > this.lostOmitted) {
-        this.lostOmitted = response.lostOmitted ?? 0;
-        this.compareHolds();
-        this.#enter(connection);
-      }
-    });
-    await waitFor(this.#ttlMillis / 8, exchange, this.ended);
-    return this.#renewed === sent && !this.#mustAttach;
+  onKeepAlive(sent: Moment, response: Message, connection: Connection): void {
+    if (!this.#accepts(response)) return;
+    this.#noteRenewal(sent, response);
+    for (const grant of response.lost ?? []) this.holds.revoke(grant);
+    if ((response.lostOmitted ?? 0) > this.lostOmitted) {
+      this.lostOmitted = response.lostOmitted ?? 0;
+      this.compareHolds();
+      this.#enter(connection);
+    }
+    this.updateRenewer();
   }
 
   #accepts(response: Message | undefined): response is Message {
@@ -160,7 +205,7 @@ export class Session implements Context {
 
   #enter(connection: Connection): void {
     // In another cluster, this session's id may be a stranger's.
-    if (connection.welcome?.cluster !== this.#cluster) this.end("session-ended");
+    if (connection.welcome?.cluster !== this.cluster) this.end("session-ended");
     const isAttached = connection === this.#attached && !this.#mustAttach;
     if (this.remainingMillis() > 0 && !isAttached) this.#attach(connection);
   }
@@ -189,7 +234,7 @@ export class Session implements Context {
   }
 
   onEvent(connection: Connection, event: Message): void {
-    if (event.session !== this.id || connection.welcome?.cluster !== this.#cluster) return;
+    if (event.session !== this.id || connection.welcome?.cluster !== this.cluster) return;
     if (event.event === "sessionEnded" || event.reason === "session-ended") {
       this.end("session-ended");
     } else if (event.event === "revoked") {
@@ -197,7 +242,7 @@ export class Session implements Context {
     } else if (event.event === "holdsReset") {
       this.#mustAttach = true;
       this.#enter(connection);
-    } else if (event.event === "granted" || event.event === "waitEnded") {
+    } else if (["granted", "grantedAll", "waitEnded"].includes(event.event ?? "")) {
       // If the caller has gone, the withdrawal of its acquire finds the grant.
       this.pending.get(event.requestId ?? 0)?.onEvent(event);
     }
@@ -236,7 +281,7 @@ export class Session implements Context {
       this.host.warn("closing before a release is confirmed, so its work may run again");
     this.end("closed");
     const enter = (connection: Connection): void => {
-      if (connection.welcome?.cluster !== this.#cluster) throw new SessionEnded();
+      if (connection.welcome?.cluster !== this.cluster) throw new SessionEnded();
     };
     const route = { peers: this.peers, timeoutMillis: this.timeoutMillis, enter };
     const call = new Call(route, () => ({ op: "closeSession", session: this.id }));
@@ -249,7 +294,7 @@ export class Session implements Context {
           throw errorOf(response);
         } catch (error) {
           if (error instanceof SessionEnded) return;
-          await waitFor(Math.min(this.retryMillis, this.timeoutMillis / 30), stop);
+          await waitFor(Math.min(retryMillis(this), this.timeoutMillis / 30), stop);
           if (stop.isSet()) throw error;
         }
       }

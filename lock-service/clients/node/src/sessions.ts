@@ -1,8 +1,14 @@
-import { randomUUID } from "node:crypto";
+import { crypto } from "./builtins.js";
 import { Call, timedOut } from "./call.js";
-import { HoldfastError, OutcomeUnknownError, UnavailableError } from "./errors.js";
+import {
+  ClientClosedError,
+  HoldfastError,
+  OutcomeUnknownError,
+  UnavailableError,
+} from "./errors.js";
 import { Latch, waitFor, within } from "./latch.js";
 import { errorOf } from "./protocol.js";
+import { Renewer } from "./renewer.js";
 import { type Context, Session } from "./session.js";
 import type { Settings } from "./settings.js";
 
@@ -22,6 +28,33 @@ export class Sessions {
     this.context = context;
     this.#settings = settings;
     this.#onLost = onLost;
+  }
+
+  /** Runs a call of the application, which stops after a time, at its signal, or when the client closes. */
+  async call<T>(
+    signal: AbortSignal | undefined,
+    limitMillis: number,
+    work: (stop: Latch) => Promise<T>,
+  ): Promise<T> {
+    const requireWanted = (): void => {
+      signal?.throwIfAborted();
+      if (this.closed.isSet()) throw new ClientClosedError();
+    };
+    requireWanted();
+    const aborted = new Latch();
+    const onAbort = aborted.set.bind(aborted);
+    signal?.addEventListener("abort", onAbort);
+    try {
+      return await this.context.host.during(() =>
+        within(limitMillis, [this.closed, aborted], work),
+      );
+    } catch (error) {
+      requireWanted();
+      throw error;
+    } finally {
+      // Node keeps a signal of `AbortSignal.any` for as long as it has a listener.
+      signal?.removeEventListener("abort", onAbort);
+    }
   }
 
   /** Checks the clocks first, because the process may have been frozen since the last call. */
@@ -55,16 +88,17 @@ export class Sessions {
   }
 
   async #open(): Promise<void> {
-    const { ttlMillis, timeoutMillis, owner } = this.#settings;
+    const { ttlMillis, timeoutMillis, owner, renewInWorker } = this.#settings;
     // Clients with the same nonce share a session, so it is random, and drawn for each opening.
     const request = {
       op: "openSession",
-      nonce: randomUUID({ disableEntropyCache: true }),
+      nonce: crypto.randomUUID({ disableEntropyCache: true }),
       ttlMillis,
       owner,
     };
     const call = new Call(this.context, () => request);
     const response = await within(timeoutMillis, [this.closed], (stop) => call.send(stop));
+    if (response.ok) await this.context.peers.resolveNames();
     if (response.error === "session-expired" || this.closed.isSet()) return;
     if (!response.ok) throw errorOf(response);
     const { session: id = NaN, ttlMillis: effectiveMillis = ttlMillis } = response;
@@ -74,7 +108,8 @@ export class Sessions {
     this.#lastWasLate =
       !this.#lastWasLate && call.firstSent.ageMillis() >= (effectiveMillis * 2) / 3;
     if (this.#lastWasLate) return;
-    const session = (this.current = new Session(this.context, id, effectiveMillis, call));
+    const renewer = renewInWorker ? new Renewer(this.context.host) : undefined;
+    const session = (this.current = new Session(this.context, id, effectiveMillis, call, renewer));
     session.ended.on(() => {
       if (this.#onLost && session.loss !== "closed") this.context.host.background(this.#onLost);
     });

@@ -1,4 +1,4 @@
-import { hostname } from "node:os";
+import { os } from "./builtins.js";
 import { check, checkOptions, checkText, DAY_MILLIS, invalid, millis } from "./check.js";
 import type { ClientOptions } from "./options.js";
 
@@ -6,7 +6,7 @@ export const OWNER_BYTES_MAX = 1024;
 
 const OPTIONS = [
   ...["endpoints", "ttlMillis", "timeoutMillis", "owner", "onWarning", "onSessionLost"],
-  ...["token", "tokenFile", "tls", "caFile", "certificateFile", "keyFile"],
+  ...["token", "tokenFile", "tls", "caFile", "certificateFile", "keyFile", "renewInWorker"],
 ];
 
 export interface Settings {
@@ -14,11 +14,16 @@ export interface Settings {
   readonly ttlMillis: number;
   readonly timeoutMillis: number;
   readonly owner: string;
+  readonly renewInWorker: boolean;
 }
 
 export function settingsOf(options: ClientOptions): Settings {
   checkOptions(options, OPTIONS);
-  const { endpoints, owner = `node ${process.pid}@${hostname()}` } = options;
+  const {
+    endpoints,
+    renewInWorker = true,
+    owner = `node ${process.pid}@${os.hostname()}`,
+  } = options;
   const isList: boolean = Array.isArray(endpoints);
   check(isList && endpoints.length > 0, "endpoints", "a list of host:port", endpoints);
   for (const name of ["onWarning", "onSessionLost"] as const) {
@@ -30,6 +35,7 @@ export function settingsOf(options: ClientOptions): Settings {
     );
   }
   checkText("owner", owner, OWNER_BYTES_MAX);
+  check(typeof renewInWorker === "boolean", "renewInWorker", "a boolean", renewInWorker);
   return {
     endpoints: endpoints.map((endpoint) => {
       const address = parseAddress(endpoint);
@@ -39,6 +45,7 @@ export function settingsOf(options: ClientOptions): Settings {
     ttlMillis: millis("ttlMillis", options.ttlMillis ?? 10_000, 200, DAY_MILLIS),
     timeoutMillis: millis("timeoutMillis", options.timeoutMillis ?? 10_000, 1, DAY_MILLIS),
     owner,
+    renewInWorker,
   };
 }
 

@@ -1,4 +1,4 @@
-import { isDate } from "node:util/types";
+import { performance, util } from "./builtins.js";
 import {
   check,
   checkCount,
@@ -14,8 +14,10 @@ import { OWNER_BYTES_MAX } from "./settings.js";
 
 const NAME_BYTES_MAX = 512;
 const SCHEDULE_BYTES_MAX = 1024;
-const WAIT_OPTIONS = ["waitMillis", "signal", "owner"];
-const LOCK_OPTIONS = [...WAIT_OPTIONS, "mode", "limit", "permits"];
+const VALUE_BYTES_MAX = 65_536;
+const YEAR_MILLIS = 365 * DAY_MILLIS;
+const WAIT_OPTIONS = ["waitMillis", "signal", "owner", "maxHoldMillis"];
+const LOCK_OPTIONS = [...WAIT_OPTIONS, "mode", "limit", "permits", "value"];
 const JOB_OPTIONS = [
   ...[...WAIT_OPTIONS, "cron", "every", "period", "zone", "offset", "at"],
   ...["standBy", "maxAttempts", "retryDelayMillis", "lateAfterMillis"],
@@ -23,38 +25,60 @@ const JOB_OPTIONS = [
 
 /** The checked arguments of one acquire. They stay the same in every retry and session. */
 export interface Terms {
-  readonly lock: string;
+  readonly locks: readonly [string, ...string[]];
+  /** The names, for a message. */
+  readonly label: string;
   readonly waitMillis: number;
   /** By `performance.now()`. */
   readonly waitEnd: number;
   readonly signal: AbortSignal | undefined;
+  readonly maxHoldMillis: number;
   readonly fields: Request;
+  readonly value?: string | undefined;
   readonly job?: { readonly standsBy: boolean; readonly lateAfterMillis: number | undefined };
 }
 
-function termsOf(lock: string, options: WaitOptions, fields: Request): Terms {
-  const { signal, owner, waitMillis: wait = Infinity } = options;
+export function checkName(lock: unknown): asserts lock is string {
   checkText("the lock's name", lock, NAME_BYTES_MAX);
-  if (owner !== undefined) checkText("owner", owner, OWNER_BYTES_MAX);
+}
+
+export function checkSignal(signal: unknown): void {
   check(
     signal === undefined || typeof (signal as AbortSignal | null)?.throwIfAborted === "function",
     "signal",
     "an AbortSignal",
     signal,
   );
+}
+
+function termsOf(locks: Terms["locks"], options: WaitOptions, fields: Request): Terms {
+  const { signal, owner, waitMillis: wait = Infinity, maxHoldMillis: hold = Infinity } = options;
+  locks.forEach(checkName);
+  if (owner !== undefined) checkText("owner", owner, OWNER_BYTES_MAX);
+  checkSignal(signal);
   const waitMillis = millis("waitMillis", wait, 0, Infinity);
+  const holdMillis = hold === Infinity ? undefined : millis("maxHoldMillis", hold, 1, YEAR_MILLIS);
   return {
-    lock,
+    locks,
+    label: locks.join("', '"),
     waitMillis,
     waitEnd: performance.now() + waitMillis,
     signal,
-    fields: { owner, ...fields },
+    maxHoldMillis: holdMillis ?? Infinity,
+    fields: { owner, holdMillis, ...fields },
   };
+}
+
+export function multiTerms(names: readonly string[], options: WaitOptions): Terms {
+  checkOptions(options, WAIT_OPTIONS);
+  check(names.length > 0, "the locks", "a list of one or more names", names);
+  const locks = [...new Set(names)] as [string, ...string[]];
+  return termsOf(locks, options, { op: "acquireAll", locks });
 }
 
 export function lockTerms(lock: string, options: LockOptions): Terms {
   checkOptions(options, LOCK_OPTIONS);
-  const { mode = "exclusive", limit, permits } = options;
+  const { mode = "exclusive", limit, permits, value } = options;
   check(
     ["exclusive", "shared", "semaphore"].includes(mode),
     "mode",
@@ -67,7 +91,11 @@ export function lockTerms(lock: string, options: LockOptions): Terms {
   } else if (limit !== undefined || permits !== undefined) {
     throw invalid("limit and permits need the mode 'semaphore'");
   }
-  return termsOf(lock, options, { mode, limit, permits });
+  const terms = termsOf([lock], options, { op: "acquire", lock, mode, limit, permits });
+  if (value === undefined) return terms;
+  checkText("value", value, VALUE_BYTES_MAX);
+  if (mode !== "exclusive") throw invalid("value needs the mode 'exclusive'");
+  return { ...terms, value };
 }
 
 export function jobTerms(lock: string, options: JobOptions): Terms {
@@ -87,7 +115,9 @@ export function jobTerms(lock: string, options: JobOptions): Terms {
     );
   }
   if (maxAttempts !== undefined) checkCount("maxAttempts", maxAttempts);
-  const terms = termsOf(lock, options, {
+  const terms = termsOf([lock], options, {
+    op: "acquire",
+    lock,
     cron,
     every,
     zone,
@@ -100,12 +130,17 @@ export function jobTerms(lock: string, options: JobOptions): Terms {
   const grace =
     lateAfterMillis === undefined
       ? undefined
-      : millis("lateAfterMillis", lateAfterMillis, 1, 365 * DAY_MILLIS);
+      : millis("lateAfterMillis", lateAfterMillis, 1, YEAR_MILLIS);
   return { ...terms, job: { standsBy: options.standBy ?? false, lateAfterMillis: grace } };
 }
 
 function instant(name: string, date: Date | undefined): string | undefined {
-  check(date === undefined || (isDate(date) && !isNaN(date.getTime())), name, "a valid Date", date);
+  check(
+    date === undefined || (util.types.isDate(date) && !isNaN(date.getTime())),
+    name,
+    "a valid Date",
+    date,
+  );
   return date?.toISOString();
 }
 
@@ -114,7 +149,7 @@ export function acquireRequest(terms: Terms, featureLevel: number): Request {
   const left = Math.max(1, Math.ceil(terms.waitEnd - performance.now()));
   // JSON turns Infinity into null, which would mean "do not wait".
   const waitMillis = terms.waitMillis === 0 ? 0 : left > DAY_MILLIS ? -1 : left;
-  const request: Request = { op: "acquire", lock: terms.lock, waitMillis, ...terms.fields };
+  const request: Request = { waitMillis, ...terms.fields };
   if (terms.job && featureLevel >= 9) {
     request.confirmsStart = true;
     request.lateAfterMillis = terms.job.lateAfterMillis;

@@ -1,11 +1,23 @@
-/** A reading of both clocks. */
-export class Moment {
-  readonly monotonic = performance.now();
-  readonly #wall = Date.now();
+import { clearImmediate, clearTimeout, performance, setImmediate, setTimeout } from "./builtins.js";
+
+/** A reading of both clocks, which all threads of a process share. */
+export interface Reading {
+  readonly monotonic: number;
+  readonly wall: number;
+}
+
+export class Moment implements Reading {
+  readonly monotonic: number;
+  readonly wall: number;
+
+  constructor(reading?: Reading) {
+    this.monotonic = reading?.monotonic ?? performance.now();
+    this.wall = reading?.wall ?? Date.now();
+  }
 
   /** The monotonic clock stops in a suspend, so the wall clock counts too, but can only add time. */
   ageMillis(): number {
-    return Math.max(performance.now() - this.monotonic, Date.now() - this.#wall);
+    return Math.max(performance.now() - this.monotonic, Date.now() - this.wall);
   }
 }
 

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { LeaseLostError } from "holdfast-client";
 import { block, FakePeer, moveWallClock } from "./fake-peer.mts";
 
+// A fake peer in this thread cannot answer the worker thread while a test blocks.
 const HOUR = 3_600_000;
 
 test("isValid finds a loss right after blocking work, and aborts the signal", async (t) => {
@@ -19,10 +20,10 @@ test("isValid finds a loss right after blocking work, and aborts the signal", as
   assert.equal(lease.isValid(), false);
   assert.ok(signal.reason instanceof LeaseLostError);
   await assert.rejects(lease.release(), { reason: "expired" });
-  assert.match(warnings.join(), /event loop was blocked .* \d{4,} ms/);
+  assert.match(warnings.join(), /event loop blocked .* \d{4,} ms/);
 });
 
-test("work that blocks beyond the TTL is not renewed for, and reports no success", async (t) => {
+test("work whose lease expires while it blocks reports no success", async (t) => {
   const peer = await FakePeer.start(t);
   const client = peer.client({ ttlMillis: 1000 });
   await assert.rejects(
@@ -125,4 +126,29 @@ test("a wait beyond the longest timer of Node goes on", async (t) => {
   peer.send({ event: "granted", session, requestId, lock: "a", token: 9 });
   assert.equal((await waiting).token, 9);
   assert.equal(waitMillis, -1);
+});
+
+test("the maximum hold time is read from the clocks, and its release says so", async (t) => {
+  const peer = await FakePeer.start(t);
+  peer.script = ({ op }) => (op === "hello" ? { cluster: "fake", level: 11 } : undefined);
+  const client = peer.client({ ttlMillis: 10 * HOUR });
+  const running = client.once("a", { every: "1h", maxHoldMillis: HOUR }, (lease) => {
+    assert.ok(lease.remainingMillis() <= HOUR);
+    moveWallClock(t, HOUR);
+  });
+  await assert.rejects(running, { reason: "hold-expired" });
+  const { outcome, maxHold } = await peer.received("release");
+  assert.deepEqual([peer.all("acquire")[0]?.holdMillis, outcome, maxHold], [HOUR, "failed", true]);
+});
+
+test("a grant that may be older than half a TTL has less of its maximum hold time", async (t) => {
+  const peer = await FakePeer.start(t);
+  peer.script = ({ op }) => {
+    if (op === "acquire") moveWallClock(t, 6 * HOUR);
+    return undefined;
+  };
+  const lease = await peer
+    .client({ ttlMillis: 10 * HOUR })
+    .acquire("a", { maxHoldMillis: 2 * HOUR });
+  assert.ok(lease.isValid() && lease.remainingMillis() <= HOUR);
 });

@@ -1,35 +1,10 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { after, test, type TestContext } from "node:test";
+import { test, type TestContext } from "node:test";
 import { Client } from "holdfast-client";
 import { failure, FakePeer } from "./fake-peer.mts";
-
-const directory = mkdtempSync(join(tmpdir(), "holdfast-"));
-after(() => {
-  rmSync(directory, { recursive: true });
-});
-
-function file(name: string, content: string): string {
-  writeFileSync(join(directory, name), content);
-  return join(directory, name);
-}
-
-/** A self-signed certificate and its key, in one file. */
-function identity(
-  name: string,
-  alternativeName: string,
-): { path: string; cert: string; key: string } {
-  const options = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -keyout -";
-  const names = ["-subj", `/CN=${name}`, "-addext", `subjectAltName=${alternativeName}`];
-  const path = file(
-    name,
-    execFileSync("openssl", [...options.split(" "), ...names], { stdio: "pipe" }).toString(),
-  );
-  return { path, cert: readFileSync(path, "utf8"), key: readFileSync(path, "utf8") };
-}
+import { directory, file, identity } from "./files.mts";
 
 function fromEnvironment(t: TestContext, variables: Record<string, string>): Client {
   const { env } = process;
@@ -169,4 +144,16 @@ test("a TLS connection keeps no idle process alive", { timeout: 30_000 }, async 
     status: 0,
     output: "ran\n",
   });
+});
+
+test("a relative token file is reread after a change of directory", async (t) => {
+  const peer = await FakePeer.start(t);
+  const before = process.cwd();
+  file("relative", "old");
+  process.chdir(directory);
+  const client = peer.client({ tokenFile: "relative" });
+  process.chdir(before);
+  file("relative", "new");
+  await client.acquire("a");
+  assert.equal((await peer.received("hello")).token, "new");
 });

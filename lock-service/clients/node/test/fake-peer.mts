@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { EventEmitter, once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import type { TestContext } from "node:test";
@@ -12,6 +12,24 @@ export type Script = (request: Fields) => Fields | null | undefined;
 
 export function failure(error: string, retry = false): Fields {
   return { ok: false, error, message: "as scripted", definite: true, retry };
+}
+
+export type Program = Promise<{ status: unknown; output: string }> & {
+  child: ChildProcessWithoutNullStreams;
+};
+
+export function runNode(test: TestContext, words: string[], env = process.env): Program {
+  const child = spawn(process.execPath, words, {
+    cwd: import.meta.dirname,
+    signal: test.signal,
+    env,
+  });
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on("data", (chunk: Buffer) => (output += chunk.toString()));
+  }
+  const ended = once(child, "close").then(([status]: unknown[]) => ({ status, output }));
+  return Object.assign(ended, { child });
 }
 
 /** A peer that grants everything, unless its script says otherwise. It plays what real ones cannot. */
@@ -53,19 +71,10 @@ export class FakePeer {
   }
 
   /** Runs a module in a process of its own, in which `client` is a client of this peer. */
-  async run(code: string, options = "{}"): Promise<{ status: unknown; output: string }> {
+  run(code: string, options = "{}", flags: string[] = []): Program {
     const start = `import { Client } from "holdfast-client";
       const client = new Client({ endpoints: ["${this.endpoint}"], ...${options} });`;
-    const child = spawn(process.execPath, ["--input-type=module", "--eval", start + code], {
-      cwd: import.meta.dirname,
-      signal: this.#test.signal,
-    });
-    let output = "";
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on("data", (chunk: Buffer) => (output += chunk.toString()));
-    }
-    const [status] = (await once(child, "close")) as unknown[];
-    return { status, output };
+    return runNode(this.#test, [...flags, "--input-type=module", "--eval", start + code]);
   }
 
   all(op: string): Fields[] {

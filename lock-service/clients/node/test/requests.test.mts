@@ -53,6 +53,8 @@ test("bad arguments are refused by name, and nothing is sent", async (t) => {
     [{ waitMillis: "5" }, /waitMillis must be/],
     [{ signal: null }, /signal must be/],
     [{ signal: new AbortController() }, /signal must be/],
+    [{ maxHoldMillis: 0 }, /maxHoldMillis must be/],
+    [{ mode: "shared", value: "host" }, /value needs the mode 'exclusive'/],
     [{ limit: 2 }, /need the mode 'semaphore'/],
     [{ mode: "semaphore", limit: 2, permits: 3 }, /permits must be an integer from 1 to 2/],
   ];
@@ -74,6 +76,8 @@ test("bad arguments are refused by name, and nothing is sent", async (t) => {
       { message },
     );
   await assert.rejects(client.acquire("\ud800"), /UTF-8/);
+  await assert.rejects(client.acquire([]), /one or more names/);
+  await assert.rejects(client.acquire(["a"], { mode: "shared" } as never), /unknown option 'mode'/);
   await assert.rejects(client.withLock("a", {} as () => void), /must be a function/);
   assert.throws(() => peer.client({ onWarning: console as never }), /onWarning must be a function/);
   assert.deepEqual(peer.requests, []);
@@ -114,7 +118,8 @@ test("an unconfirmed release fails a lease, but not the work that it protected",
   peer.script = ({ op }) => (op === "release" ? null : undefined);
   const lease = await client.acquire("a");
   const [value] = await Promise.all([
-    client.withLock("b", () => 4),
+    client.withLock("b", undefined, () => 4),
+    (await client.acquire("c"))[Symbol.asyncDispose](),
     assert.rejects(lease.release(), OutcomeUnknownError),
   ]);
   assert.equal(value, 4);
@@ -195,4 +200,22 @@ test("a closed client refuses calls", async (t) => {
   await client.close();
   await pending;
   await assert.rejects(client.acquire("a"), ClientClosedError);
+});
+
+test("a read without a response is unavailable, and lists no revoked hold", async (t) => {
+  const peer = await FakePeer.start(t);
+  peer.script = ({ op }) => (op === "getLock" ? null : undefined);
+  await assert.rejects(peer.client({ timeoutMillis: 500 }).read("a"), { code: "unavailable" });
+  const holders = [{ token: 1, owner: "main", kept: true, revoked: true }];
+  peer.script = ({ op }) => (op === "getLock" ? { holders, waiting: 2, value: "old" } : undefined);
+  assert.deepEqual(await peer.client().read("a"), { holders: [], waiting: 2, value: undefined });
+  assert.deepEqual(peer.all("openSession"), []);
+});
+
+test("a lock whose value is refused is released, and its work does not begin", async (t) => {
+  const peer = await FakePeer.start(t);
+  peer.script = ({ op }) => (op === "publish" ? failure("limit-exceeded") : undefined);
+  const running = peer.client().withLock("a", { value: "host" }, () => assert.fail());
+  await assert.rejects(running, { code: "limit-exceeded" });
+  assert.equal((await peer.received("release")).token, peer.all("publish")[0]?.token);
 });

@@ -1,8 +1,9 @@
 // These tests need a real peer, such as that of `holdfast dev`, in HOLDFAST_ENDPOINTS.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { once } from "node:events";
 import { after, test } from "node:test";
-import { BusyError, Client, RefusedError } from "holdfast-client";
+import { BusyError, Client, DeadlockError, RefusedError } from "holdfast-client";
 
 const warnings: string[] = [];
 const client = Client.fromEnvironment({
@@ -105,4 +106,90 @@ test("the options of a job reach the service, and a start far from its firing is
     client.once(name, { cron: "61 * * * *" }, () => 1),
     RefusedError,
   );
+});
+
+test("transfers in opposite directions end, with a growing token for each account", async () => {
+  const [a, b] = [randomUUID(), randomUUID()];
+  await client.withLock(a, () => undefined);
+  const fences = new Map<string, number>();
+  const transfer = (accounts: string[]): Promise<void> =>
+    client.withLock(accounts, async (lease) => {
+      await new Promise(setImmediate);
+      for (const account of new Set(accounts)) {
+        assert.ok(lease.tokenOf(account) > (fences.get(account) ?? 0));
+        fences.set(account, lease.tokenOf(account));
+      }
+      assert.throws(() => lease.tokenOf("other"), /not among/);
+    });
+  await Promise.all(
+    Array.from({ length: 20 }, () =>
+      [
+        [a, b],
+        [b, a],
+        [a, a],
+      ].map(transfer),
+    ).flat(),
+  );
+  await client.withLock(b, async () => {
+    assert.deepEqual(await client.tryWithLock([a, b], () => assert.fail()), { acquired: false });
+    assert.ok(await isFree(a));
+  });
+});
+
+test("a read shows the leader and its value until it resigns", async () => {
+  const name = randomUUID();
+  const free = { holders: [], waiting: 0, value: undefined };
+  assert.deepEqual(await client.read(name), free);
+  await client.withLock(name, { value: "høst:8080", owner: "me" }, async ({ token }) => {
+    const { holders, value } = await client.read(name);
+    assert.deepEqual(
+      [holders.map((it) => [it.token, it.owner]), value],
+      [[[token, "me"]], "høst:8080"],
+    );
+  });
+  assert.deepEqual(await client.read(name), free);
+});
+
+test("work that hangs loses all its locks at the maximum hold time", async () => {
+  const names = [randomUUID(), randomUUID()];
+  const lease = await client.acquire(names, { maxHoldMillis: 1000 });
+  await Promise.all([once(lease.signal, "abort"), client.withLock(names, () => undefined)]);
+  await assert.rejects(lease.release(), { reason: "hold-expired" });
+});
+
+test("a call that waits for its caller fails with the cause, and leaves the queue", async (t) => {
+  const hasty = Client.fromEnvironment({ timeoutMillis: 3000 });
+  t.after(() => hasty.close());
+  const [a, b, permits] = [randomUUID(), randomUUID(), randomUUID()];
+  const semaphore = { mode: "semaphore", limit: 2 } as const;
+  await hasty.withLock([a, b], () =>
+    client.withLock(permits, semaphore, async () => {
+      const other = await client.acquire(permits, semaphore);
+      const [forOther, bounded] = [
+        hasty.acquire(permits, semaphore),
+        hasty.acquire(b, { waitMillis: 4000 }),
+      ];
+      await Promise.all([
+        assert.rejects(
+          hasty.acquire(a),
+          (it) => it instanceof DeadlockError && it.message.includes(a),
+        ),
+        assert.rejects(hasty.acquire(permits, { ...semaphore, permits: 2 }), DeadlockError),
+        assert.rejects(bounded, BusyError),
+      ]);
+      await other.release();
+      await (await forOther).release();
+    }),
+  );
+  await client.withLock([a, b], () => undefined);
+});
+
+test("a call that its caller does not await gets the lock afterwards", async () => {
+  const name = randomUUID();
+  const { later } = await client.withLock(name, async () => {
+    const later = client.withLock(name, () => "ran");
+    while ((await client.read(name)).waiting === 0);
+    return { later };
+  });
+  assert.equal(await later, "ran");
 });

@@ -8,11 +8,13 @@ import {
   type JobLease,
   type Lease,
   type LeaseLostError,
+  type MultiLease,
   RefusedError,
 } from "holdfast-client";
 
 const FEATURES = [
   ...["shared", "semaphore", "events", "tls", "token", "scoped", "setToken", "resources", "stream"],
+  ...["election", "read", "maxHold", "acquireAll"],
   ...["periods", "window", "overload", "wait", "cancel"],
   ...["block", "overtaking", "nonce", "hostName"],
 ];
@@ -27,7 +29,10 @@ interface Request {
   token?: string;
   caFile?: string;
   lock: string;
+  locks?: string[];
   owner?: string;
+  value?: string;
+  holdMillis?: number;
   mode: "exclusive" | "shared" | "semaphore";
   waitMillis: number;
   limit?: number;
@@ -43,7 +48,7 @@ interface Request {
 }
 
 interface Granted {
-  lease: Lease | JobLease;
+  lease: Lease | JobLease | MultiLease;
   release(outcome?: string): Promise<unknown>;
 }
 
@@ -116,11 +121,12 @@ function scope(
 }
 
 async function take(request: Request, signal: AbortSignal): Promise<Granted | string> {
-  const { lock, owner, mode, limit, permits, every, atMillis } = request;
+  const { lock, locks, owner, value, mode, limit, permits, every, atMillis } = request;
   const client = known(clients, request.client);
   const wait = {
     owner,
     signal,
+    maxHoldMillis: request.holdMillis,
     waitMillis: request.waitMillis === -1 ? Infinity : request.waitMillis,
   };
   if (every !== undefined) {
@@ -132,10 +138,10 @@ async function take(request: Request, signal: AbortSignal): Promise<Granted | st
     };
     return scope(!request.scoped, async (work) => (await client.once(lock, job, work)).status);
   }
-  const options = { ...wait, mode, limit, permits };
+  const options = { ...wait, mode, limit, permits, value };
   if (request.scoped)
     return scope(false, (work) => client.withLock(lock, options, work).then(() => "granted"));
-  const lease = await client.acquire(lock, options);
+  const lease = await (locks ? client.acquire(locks, wait) : client.acquire(lock, options));
   return { lease, release: () => lease.release() };
 }
 
@@ -152,7 +158,7 @@ async function acquire(request: Request): Promise<object> {
       "period" in lease ? { periodMillis: lease.period.getTime(), attempt: lease.attempt } : {};
     return {
       result: "granted",
-      token: lease.token,
+      token: "token" in lease ? lease.token : lease.tokenOf(request.lock),
       renews: true,
       ...run,
       ...remaining(request.id),
@@ -179,6 +185,13 @@ async function perform(request: Request): Promise<object> {
       return {};
     case "acquire":
       return acquire(request);
+    case "campaign":
+      return acquire({ ...request, waitMillis: -1 });
+    case "leader":
+    case "read": {
+      const { holders, ...rest } = await known(clients, request.client).read(request.lock);
+      return { token: 0, ...holders[0], ...rest };
+    }
     case "cancel":
       calls.get(request.call)?.abort();
       return {};
@@ -204,7 +217,7 @@ async function perform(request: Request): Promise<object> {
   }
 }
 
-function reportEvents(id: number, lease: Lease): void {
+function reportEvents(id: number, lease: Lease | MultiLease): void {
   const { signal } = lease;
   const lost = (): void => {
     emit({ event: "lost", lease: id, reason: (signal.reason as LeaseLostError).reason });

@@ -5,6 +5,7 @@ import pg from "pg";
 
 const client = Client.fromEnvironment();
 const pool = new pg.Pool();
+pool.on("error", console.warn); // Otherwise a broken idle connection ends the process.
 
 async function addOne(id: string, token: number): Promise<void> {
   const db = await pool.connect();

@@ -1,0 +1,2 @@
+/** The bundle of renewer-thread.ts, which tools/build.mts writes. */
+export declare const SOURCE: string;

@@ -1,0 +1,89 @@
+import type { ChildProcess } from "node:child_process";
+import type { Duplex } from "node:stream";
+import { childProcess, http, stream, util } from "./builtins.js";
+
+type Lazy = { subscribe(observer: never): { unsubscribe(): void } } | Generator | AsyncGenerator;
+
+/**
+ * No name has this type if the work returns an Observable or a generator: consume that inside the
+ * function. Unlike `never`, the key `any` lets a generic wrapper of the client compile.
+ */
+export type UnlessWorkIsLazy<Name, T> = Name & Record<LazyKey<Awaited<T>>, unknown>;
+// eslint-disable-next-line @typescript-eslint/no-explicit-any
+type LazyKey<T> = T extends Lazy ? (unknown extends T ? never : any) : never;
+
+type Fields = Partial<Record<PropertyKey, unknown>>;
+
+const has = (value: unknown, method: PropertyKey): boolean =>
+  typeof (value as Fields | null | undefined)?.[method] === "function";
+
+/**
+ * Waits for the work that a function has returned instead of finishing it, and fails if that fails.
+ * Refuses work that would only begin after the release. It looks at this one value, and no deeper.
+ */
+export function finish<T>(value: T): T | Promise<T> {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.some((it) => has(it, "then")) ? settleAll(value) : value;
+  if (value instanceof childProcess.ChildProcess) return exit(value).then(() => value);
+  if (
+    has(value, "@@observable") ||
+    has(value, (Symbol as { observable?: symbol }).observable ?? "")
+  )
+    throw refusal("an Observable", "await lastValueFrom(observable)");
+  if (util.types.isGeneratorObject(value)) throw refusal("a generator", "iterate it");
+  const isStream = has(value, "on") && (has(value, "pipe") || has(value, "end"));
+  const isWebStream = has(value, "getReader") || has(value, "getWriter");
+  return isStream || isWebStream ? end(value as unknown as Duplex).then(() => value) : value;
+}
+
+function refusal(what: string, remedy: string): TypeError {
+  return new TypeError(
+    `the function returned ${what}, whose work would run without the lock; ${remedy} inside the function`,
+  );
+}
+
+/** A query builder runs again for each `then`, so the caller gets a promise in its place. */
+async function settleAll<T extends unknown[]>(values: T): Promise<T> {
+  const started = values.map((it) => (has(it, "then") ? Promise.resolve(it) : it));
+  for (const result of await Promise.allSettled(started))
+    if (result.status === "rejected") throw result.reason;
+  return started.every((it, at) => Object.is(it, values[at])) ? values : (started as T);
+}
+
+async function exit(child: ChildProcess): Promise<void> {
+  let failure: Error | undefined;
+  if (child.exitCode === null && child.signalCode === null) {
+    await new Promise((resolve) => {
+      // A child that has started may still run after an error, such as the abort of its signal.
+      child.once("exit", resolve).on("error", (error) => {
+        failure ??= error;
+        if (child.pid === undefined) resolve(undefined);
+      });
+    });
+  }
+  if (child.exitCode === 0) return;
+  const how = child.signalCode ?? `the exit code ${String(child.exitCode)}`;
+  throw failure ?? new Error(`the child process '${child.spawnfile}' has ended with ${how}`);
+}
+
+async function end(value: Duplex): Promise<void> {
+  // The work on a response is complete at its `end`, and a slow reader must not keep the lock.
+  if (value instanceof http.ServerResponse && value.writableEnded) return;
+  const isReadable = stream.isReadable(value) === true;
+  if (
+    isReadable &&
+    (value.readableFlowing === null || (value as unknown as Fields).locked === false)
+  )
+    throw refusal("a stream that nothing reads", "await pipeline(stream, destination)");
+  // Anything else only has methods of the same names, like a pool of connections.
+  if (!isReadable && typeof value.writableFinished !== "boolean" && !has(value, "getWriter")) {
+    if (value.errored) throw value.errored;
+    return;
+  }
+  try {
+    await stream.promises.finished(value, { cleanup: true });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException | undefined)?.code !== "ERR_STREAM_PREMATURE_CLOSE")
+      throw error;
+  }
+}
