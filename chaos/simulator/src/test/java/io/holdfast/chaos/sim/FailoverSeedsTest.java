@@ -43,6 +43,12 @@ class FailoverSeedsTest {
     assertClean(SimAttack.FAILOVER.run(seed, SimOptions.DRAWN));
   }
 
+  /** One append is lost, and those behind it trickle in and are refused, one every 525 ms. */
+  @Test
+  void aLeaderIsReplacedAlthoughItsRefusedAppendsArriveWhole() {
+    assertClean(SimAttack.FAILOVER.run(15210078, SimOptions.DRAWN));
+  }
+
   @Test
   void aSeedRepeatsItsRun() {
     SimOptions brief = SimOptions.DRAWN.withFaultMillis(5_000L);

@@ -1,6 +1,7 @@
 package io.holdfast.raft.core;
 
 import io.holdfast.raft.message.Message;
+import io.holdfast.raft.message.Message.AppendEntries;
 import io.holdfast.raft.message.Message.Heartbeat;
 import io.holdfast.raft.message.Message.InstallSnapshot;
 import java.util.ArrayDeque;
@@ -12,7 +13,7 @@ import java.util.random.RandomGenerator;
  * <em>stalled</em> while one of these has lasted for {@link Timing#silenceNanos}:
  *
  * <ul>
- *   <li>Only fragments arrive from the leader.
+ *   <li>Only fragments arrive from the leader, or entries that follow a lost one.
  *   <li>An entry that is durable here, or a snapshot that is arriving, is not <em>confirmed</em>:
  *       no heartbeat has shown that the leader knows it to be committed and held by this peer. This
  *       reveals a queue of whole messages, in either direction.
@@ -54,6 +55,10 @@ final class StallWatch {
   private final RandomGenerator random;
   private long term;
   private long termNanos;
+
+  /** The term and the time of the leader's last message that was of use, or else of its first. */
+  private long messageTerm;
+
   private long messageNanos;
 
   private long confirmedIndex;
@@ -83,7 +88,13 @@ final class StallWatch {
   /** A whole message of the leader has arrived. */
   void leaderMessage(Message message) {
     followTerm();
-    messageNanos = state.now();
+    boolean followsGap =
+        message instanceof AppendEntries append
+            && append.previous().index() > state.log().lastIndex();
+    if (!followsGap || messageTerm != term) {
+      messageTerm = term;
+      messageNanos = state.now();
+    }
     if (message instanceof Heartbeat heartbeat) {
       confirm(heartbeat.commit());
     } else if (message instanceof InstallSnapshot chunk) {
