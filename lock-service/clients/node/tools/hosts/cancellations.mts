@@ -1,14 +1,14 @@
-// A host of ../../../cancellations/row.py, which describes its protocol. Without multi-locks and a
-// maximum hold time, it nests every chain, and takes the way `expire` as `cancel`.
+// A host of ../../../cancellations/row.py, which describes its protocol.
 import { appendFileSync, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
 import {
   BusyError,
   Client,
-  type LockOptions,
+  LeaseLostError,
   OutcomeUnknownError,
   UnavailableError,
+  type WaitOptions,
 } from "holdfast-client";
 
 const LIMIT_ERRORS = [BusyError, OutcomeUnknownError, UnavailableError];
@@ -17,20 +17,23 @@ const connect = (): Client =>
   Client.fromEnvironment({ ttlMillis: 3_600_000, timeoutMillis: 60_000 });
 let client = connect();
 
-function nest([name, ...inner]: string[], options: LockOptions): Promise<void> {
-  return name === undefined
-    ? setTimeout(5)
-    : client.withLock(name, options, () => nest(inner, options));
+function nest([name, ...inner]: string[], options: WaitOptions): Promise<void> {
+  if (name === undefined) return setTimeout(5);
+  const work = (): Promise<void> => nest(inner, options);
+  return name.includes("+")
+    ? client.withLock(name.split("+"), options, work)
+    : client.withLock(name, options, work);
 }
 
-async function outcome(chain: string, options: LockOptions): Promise<string> {
+async function outcome(chain: string, options: WaitOptions): Promise<string> {
   try {
-    await nest(chain.split(/[,+]/), options);
+    await nest(chain.split(","), options);
     return "done";
   } catch (error) {
     const isLimit =
       options.waitMillis !== undefined && LIMIT_ERRORS.some((it) => error instanceof it);
-    return isLimit || error === options.signal?.reason ? "gave-up" : String(error);
+    const hasExpired = error instanceof LeaseLostError && error.reason === "hold-expired";
+    return isLimit || hasExpired || error === options.signal?.reason ? "gave-up" : String(error);
   }
 }
 
@@ -54,8 +57,8 @@ async function answer(line: string): Promise<string> {
   }
   const millis = Math.ceil(Number(microseconds) / 1000);
   return client.withLock(outer, async () => {
-    const options =
-      way === "limit" ? { waitMillis: millis } : { signal: AbortSignal.timeout(millis) };
+    const limit = way === "limit" ? { waitMillis: millis } : { maxHoldMillis: Math.max(1, millis) };
+    const options = way === "cancel" ? { signal: AbortSignal.timeout(millis) } : limit;
     return `${key} ${await outcome(first, options)} ${await outcome(second, {})}`;
   });
 }
