@@ -64,6 +64,13 @@ export class Client implements AsyncDisposable {
     return new Client(withEnvironment(options));
   }
 
+  /** As for one lock, but takes several exclusive locks, all or none. */
+  withLock<T>(names: UnlessWorkIsLazy<Names, T>, work: Work<T, MultiLease>): Promise<Awaited<T>>;
+  withLock<T>(
+    names: UnlessWorkIsLazy<Names, T>,
+    options: WaitOptions | undefined,
+    work: Work<T, MultiLease>,
+  ): Promise<Awaited<T>>;
   /**
    * Waits for a lock, calls `work`, and releases the lock when that has finished. Rejects with
    * `BusyError` after `waitMillis`, with the error of `work`, or with `LeaseLostError` if the lease
@@ -78,13 +85,6 @@ export class Client implements AsyncDisposable {
     options: LockOptions | undefined,
     work: Work<T>,
   ): Promise<Awaited<T>>;
-  /** The same for several exclusive locks, all or none. */
-  withLock<T>(names: UnlessWorkIsLazy<Names, T>, work: Work<T, MultiLease>): Promise<Awaited<T>>;
-  withLock<T>(
-    names: UnlessWorkIsLazy<Names, T>,
-    options: WaitOptions | undefined,
-    work: Work<T, MultiLease>,
-  ): Promise<Awaited<T>>;
   async withLock(
     names: string | Names,
     ...rest: [AnyWork] | [LockOptions | undefined, AnyWork]
@@ -94,13 +94,6 @@ export class Client implements AsyncDisposable {
     return (await this.#lease(names, options, true)).run(work as Work<unknown, unknown>);
   }
 
-  /** As `withLock`, but skips `work` if a lock is taken. */
-  tryWithLock<T>(name: UnlessWorkIsLazy<string, T>, work: Work<T>): Promise<TryResult<Awaited<T>>>;
-  tryWithLock<T>(
-    name: UnlessWorkIsLazy<string, T>,
-    options: TryOptions | undefined,
-    work: Work<T>,
-  ): Promise<TryResult<Awaited<T>>>;
   tryWithLock<T>(
     names: UnlessWorkIsLazy<Names, T>,
     work: Work<T, MultiLease>,
@@ -109,6 +102,13 @@ export class Client implements AsyncDisposable {
     names: UnlessWorkIsLazy<Names, T>,
     options: TryOptions<WaitOptions> | undefined,
     work: Work<T, MultiLease>,
+  ): Promise<TryResult<Awaited<T>>>;
+  /** As `withLock`, but skips `work` if a lock is taken. */
+  tryWithLock<T>(name: UnlessWorkIsLazy<string, T>, work: Work<T>): Promise<TryResult<Awaited<T>>>;
+  tryWithLock<T>(
+    name: UnlessWorkIsLazy<string, T>,
+    options: TryOptions | undefined,
+    work: Work<T>,
   ): Promise<TryResult<Awaited<T>>>;
   async tryWithLock(
     names: string | Names,
@@ -124,10 +124,10 @@ export class Client implements AsyncDisposable {
     return { acquired: true, value: await lease.run(work as Work<unknown, unknown>) };
   }
 
+  /** As for one lock, but takes several exclusive locks, all or none. */
+  acquire(names: Names, options?: WaitOptions): Promise<MultiLease>;
   /** Waits for a lock. Release the lease yourself, or declare it with `await using`. */
   acquire(name: string, options?: LockOptions): Promise<Lease>;
-  /** The same for several exclusive locks, all or none. */
-  acquire(names: Names, options?: WaitOptions): Promise<MultiLease>;
   acquire(names: string | Names, ...rest: [LockOptions?]): Promise<Lease | MultiLease> {
     const [options = {}] = rest;
     return this.#lease(names, options, false);

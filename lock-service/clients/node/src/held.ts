@@ -2,7 +2,7 @@ import type { AsyncResource } from "node:async_hooks";
 import type { Granted } from "./acquisition.js";
 import { asyncHooks, performance } from "./builtins.js";
 import { LeaseLostError, type LossReason, messageOf, OutcomeUnknownError } from "./errors.js";
-import type { Ending, Outcome } from "./holds.js";
+import type { Ending, Hold, Outcome } from "./holds.js";
 import { waitFor } from "./latch.js";
 import type { LeaseState } from "./lease.js";
 import { enclose, type Enclosing } from "./nesting.js";
@@ -16,6 +16,7 @@ import { finish } from "./unfinished.js";
 export class Held implements LeaseState, Enclosing {
   readonly #granted: Granted;
   readonly #isScoped: boolean;
+  readonly #holds: readonly Hold[];
   readonly #atRisk: (() => unknown)[] = [];
   /** Listeners of the signal run in the context of the code that first asked for it. */
   #signal: { controller: AbortController; context: AsyncResource } | undefined;
@@ -31,23 +32,23 @@ export class Held implements LeaseState, Enclosing {
     this.#granted = granted;
     this.#isScoped = isScoped;
     const { session, grants } = granted;
-    for (const grant of grants) {
-      session.holds.add({
-        lock: grant.lock,
-        token: grant.token,
-        isScoped,
-        onClose: () => {
-          this.#close();
-        },
-        onAtRisk: () => {
-          if (grant !== grants[0]) return;
-          for (const listener of this.#atRisk) session.host.background(listener);
-        },
-        onLost: (reason) => {
-          this.#lose(reason);
-        },
-      });
-    }
+    this.#holds = grants.map((grant) => ({
+      lock: grant.lock,
+      token: grant.token,
+      isScoped,
+      isRevoked: false,
+      onClose: () => {
+        this.#close();
+      },
+      onAtRisk: () => {
+        if (grant !== grants[0]) return;
+        for (const listener of this.#atRisk) session.host.background(listener);
+      },
+      onLost: (reason) => {
+        this.#lose(reason);
+      },
+    }));
+    for (const hold of this.#holds) session.holds.add(hold);
     if (granted.holdMillis !== Infinity) this.#watchHoldTime();
   }
 
@@ -127,7 +128,8 @@ export class Held implements LeaseState, Enclosing {
   remainingMillis(): number {
     const { session } = this;
     const left = Math.min(session.remainingMillis(), this.#holdTimeLeft());
-    // The session reports its end to one lease after another, and a listener may use a later one.
+    // Losses are reported to one lease after another, and a listener may use a later one.
+    if (this.#holds.some((hold) => hold.isRevoked)) this.#lose("revoked");
     if (session.loss && !this.#ending) this.#lose(session.loss);
     if (session.isClosing && !this.#ending) this.#close();
     return (this.#lost ?? this.#ending) || session.isClosing ? 0 : left;
@@ -184,7 +186,7 @@ export class Held implements LeaseState, Enclosing {
     if (!this.isValid()) await this.release(); // It reports the loss.
     let value;
     try {
-      value = await finish(await enclose(this, work));
+      value = await finish(await enclose(this, work), this);
     } catch (error) {
       await this.release().catch(() => undefined);
       throw error;

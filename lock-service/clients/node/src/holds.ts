@@ -23,6 +23,8 @@ export interface Ending {
 export interface Hold extends Grant {
   /** Whether the client runs its work, and releases when that has settled. */
   readonly isScoped: boolean;
+  /** Is set before any listener hears of this loss, or of one that was reported with it. */
+  isRevoked: boolean;
   onClose(): void;
   onAtRisk(): void;
   onLost(reason: LossReason): void;
@@ -95,8 +97,16 @@ export class Holds {
     for (const hold of this.leased()) this.#remove(hold)?.onLost(reason);
   }
 
-  /** Ends the lease of a hold that is gone. Keep-alives list the loss until the hold is released. */
-  revoke(grant: Grant): void {
+  /** Ends the leases of holds that are gone. Keep-alives list a loss until its hold is released. */
+  revoke(grants: readonly Grant[]): void {
+    for (const grant of grants) {
+      const hold = this.#leased.get(keyOf(grant));
+      if (hold) hold.isRevoked = true;
+    }
+    for (const grant of grants) this.#revoke(grant);
+  }
+
+  #revoke(grant: Grant): void {
     const hold = this.#remove(grant);
     this.release(grant).wasRevoked = true;
     if (hold) {
@@ -112,9 +122,7 @@ export class Holds {
   /** `believed` are the leases from before the request that has listed the holds. */
   compare(believed: readonly Hold[], listed: readonly Grant[]): void {
     const keys = new Set(listed.map(keyOf));
-    for (const hold of believed) {
-      if (!keys.has(keyOf(hold)) && this.#leased.has(keyOf(hold))) this.revoke(hold);
-    }
+    this.revoke(believed.filter((it) => !keys.has(keyOf(it)) && this.#leased.has(keyOf(it))));
   }
 
   /**
@@ -130,7 +138,7 @@ export class Holds {
       }));
       const response = await this.#session.send(call).catch(() => undefined);
       if (!this.#leased.has(keyOf(hold)) || response?.current) return;
-      if (response?.ok) this.revoke(hold);
+      if (response?.ok) this.#revoke(hold);
       else hold.onLost("revoked");
     };
     await Promise.all(believed.map(check));

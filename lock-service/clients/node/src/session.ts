@@ -7,7 +7,7 @@ import type { Host } from "./host.js";
 import { keepAlive, lifeMillis, type Renewable, retryMillis } from "./keep-alive.js";
 import { Latch, waitFor, within } from "./latch.js";
 import type { Peers } from "./peers.js";
-import { errorOf, type Message, type Request } from "./protocol.js";
+import { errorOf, type Grant, type Message, type Request } from "./protocol.js";
 import type { Renewer } from "./renewer.js";
 import { RequestIds } from "./request-ids.js";
 import { Moment } from "./time.js";
@@ -60,6 +60,8 @@ export class Session implements Context, Renewable {
   #attached: Connection | undefined;
   #mustAttach = true;
   #mustCheck = false;
+  /** The numbers of the last search for omitted losses that was asked for, and that has ended. */
+  readonly #searches = { asked: 0, ended: 0 };
 
   constructor(
     context: Context,
@@ -92,24 +94,28 @@ export class Session implements Context, Renewable {
 
   /**
    * A keep-alive of the worker thread counts together with the losses that it lists, so a forced
-   * release ends its lease even while the event loop is blocked. One that omits new losses does not
-   * count, because only this thread can look for them.
+   * release ends its lease even while the event loop is blocked. It does not count while losses
+   * are omitted that this thread has yet to find.
    */
   #readRenewer(): void {
-    const responses = [];
+    const lost: Grant[] = [];
+    let hasEnded = false;
     for (const report of this.#renewer?.reports() ?? []) {
       if ("warning" in report) {
         this.host.warn(`in the worker thread, ${report.warning}`);
-      } else if ((report.response.lostOmitted ?? 0) <= this.lostOmitted) {
-        if (report.response.ok) this.#noteRenewal(new Moment(report.sent), report.response);
-        responses.push(report.response);
+        continue;
       }
+      const { sent, response } = report;
+      const isComplete =
+        this.#searches.ended === this.#searches.asked &&
+        (response.lostOmitted ?? 0) <= this.lostOmitted;
+      if (response.ok && isComplete) this.#noteRenewal(new Moment(sent), response);
+      hasEnded ||= response.error === "session-expired";
+      lost.push(...(response.lost ?? []));
     }
     // Listeners run only now, because they may read the validity.
-    for (const response of responses) {
-      if (this.#accepts(response))
-        for (const grant of response.lost ?? []) this.holds.revoke(grant);
-    }
+    if (hasEnded) this.end("session-ended");
+    else this.holds.revoke(lost);
   }
 
   #noteRenewal(sent: Moment, { index = Infinity }: Message): void {
@@ -179,7 +185,7 @@ export class Session implements Context, Renewable {
   onKeepAlive(sent: Moment, response: Message, connection: Connection): void {
     if (!this.#accepts(response)) return;
     this.#noteRenewal(sent, response);
-    for (const grant of response.lost ?? []) this.holds.revoke(grant);
+    this.holds.revoke(response.lost ?? []);
     if ((response.lostOmitted ?? 0) > this.lostOmitted) {
       this.lostOmitted = response.lostOmitted ?? 0;
       this.compareHolds();
@@ -196,6 +202,7 @@ export class Session implements Context, Renewable {
   /** Makes the next request or keep-alive look for losses that no keep-alive lists. */
   compareHolds(): void {
     this.#mustAttach = this.#mustCheck = true;
+    this.#searches.asked++;
   }
 
   enter(connection: Connection): void {
@@ -216,6 +223,10 @@ export class Session implements Context, Renewable {
     const [mustCheck, isRepeated] = [this.#mustCheck, connection === this.#attached];
     this.#attached = connection;
     this.#mustAttach = this.#mustCheck = false;
+    const search = this.#searches.asked;
+    const searched = (): void => {
+      this.#searches.ended = Math.max(this.#searches.ended, search);
+    };
     const exchange = connection.sendNow({ op: "attach", session: this.id });
     exchange.on(() => {
       const { response } = exchange;
@@ -225,8 +236,12 @@ export class Session implements Context, Renewable {
         return;
       }
       const listed = response.holds;
-      if (listed) this.holds.compare(believed, listed);
-      else if (mustCheck) this.host.background(() => this.holds.checkEach(believed));
+      if (listed) {
+        this.holds.compare(believed, listed);
+        searched();
+      } else if (mustCheck) {
+        this.host.background(() => this.holds.checkEach(believed).then(searched));
+      }
       if (isRepeated || (listed?.some((grant) => !this.holds.knows(grant)) ?? true)) {
         for (const acquire of this.pending.values()) acquire.askAgain();
       }
@@ -238,7 +253,7 @@ export class Session implements Context, Renewable {
     if (event.event === "sessionEnded" || event.reason === "session-ended") {
       this.end("session-ended");
     } else if (event.event === "revoked") {
-      this.holds.revoke({ lock: event.lock ?? "", token: event.token ?? 0 });
+      this.holds.revoke([{ lock: event.lock ?? "", token: event.token ?? 0 }]);
     } else if (event.event === "holdsReset") {
       this.#mustAttach = true;
       this.#enter(connection);

@@ -1,6 +1,8 @@
 import type { ChildProcess } from "node:child_process";
 import type { Duplex } from "node:stream";
-import { childProcess, http, stream, util } from "./builtins.js";
+import { childProcess, stream, util } from "./builtins.js";
+import type { Enclosing } from "./nesting.js";
+import { after } from "./time.js";
 
 type Lazy = { subscribe(observer: never): { unsubscribe(): void } } | Generator | AsyncGenerator;
 
@@ -21,7 +23,7 @@ const has = (value: unknown, method: PropertyKey): boolean =>
  * Waits for the work that a function has returned instead of finishing it, and fails if that fails.
  * Refuses work that would only begin after the release. It looks at this one value, and no deeper.
  */
-export function finish<T>(value: T): T | Promise<T> {
+export function finish<T>(value: T, lease: Enclosing): T | Promise<T> {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.some((it) => has(it, "then")) ? settleAll(value) : value;
   if (value instanceof childProcess.ChildProcess) return exit(value).then(() => value);
@@ -33,7 +35,7 @@ export function finish<T>(value: T): T | Promise<T> {
   if (util.types.isGeneratorObject(value)) throw refusal("a generator", "iterate it");
   const isStream = has(value, "on") && (has(value, "pipe") || has(value, "end"));
   const isWebStream = has(value, "getReader") || has(value, "getWriter");
-  return isStream || isWebStream ? end(value as unknown as Duplex).then(() => value) : value;
+  return isStream || isWebStream ? end(value as unknown as Duplex, lease).then(() => value) : value;
 }
 
 function refusal(what: string, remedy: string): TypeError {
@@ -53,6 +55,9 @@ async function settleAll<T extends unknown[]>(values: T): Promise<T> {
 async function exit(child: ChildProcess): Promise<void> {
   let failure: Error | undefined;
   if (child.exitCode === null && child.signalCode === null) {
+    // Node discards unread output at the exit anyway, and a full pipe would keep the child from that.
+    for (const output of [child.stdout, child.stderr])
+      if (output?.readableFlowing === null) output.resume();
     await new Promise((resolve) => {
       // A child that has started may still run after an error, such as the abort of its signal.
       child.once("exit", resolve).on("error", (error) => {
@@ -66,24 +71,37 @@ async function exit(child: ChildProcess): Promise<void> {
   throw failure ?? new Error(`the child process '${child.spawnfile}' has ended with ${how}`);
 }
 
-async function end(value: Duplex): Promise<void> {
+async function end(value: Duplex, { session, terms }: Enclosing): Promise<void> {
+  const fields = value as unknown as Fields;
+  const isResponse = has(value, "writeHead");
   // The work on a response is complete at its `end`, and a slow reader must not keep the lock.
-  if (value instanceof http.ServerResponse && value.writableEnded) return;
+  if (isResponse && value.writableEnded) return;
+  if (value.errored) throw value.errored;
+  if (value.destroyed && !value.writableEnded) return;
+  const remedy = "await pipeline(source, destination)";
+  if ([process.stdout, process.stderr].some((it) => it === (value as unknown)))
+    throw refusal("a standard stream", remedy);
   const isReadable = stream.isReadable(value) === true;
-  if (
-    isReadable &&
-    (value.readableFlowing === null || (value as unknown as Fields).locked === false)
-  )
-    throw refusal("a stream that nothing reads", "await pipeline(stream, destination)");
-  // Anything else only has methods of the same names, like a pool of connections.
-  if (!isReadable && typeof value.writableFinished !== "boolean" && !has(value, "getWriter")) {
-    if (value.errored) throw value.errored;
-    return;
+  if (isReadable && (value.readableFlowing === null || fields.locked === false)) {
+    // The caller never gets it, and so can neither close it nor catch its error.
+    if (has(value, "destroy")) value.on("error", () => undefined).destroy();
+    throw refusal("a stream that nothing reads", remedy);
   }
+  // Anything else only has methods of the same names, like a pool of connections.
+  if (!isReadable && fields.writableFinished === undefined && !has(value, "getWriter")) return;
+  const cancelWarning = after(session.timeoutMillis, () => {
+    if (!value.writable || value.listenerCount("unpipe") > 0) return;
+    session.host.warn(
+      `'${terms.label}' stays held until the stream that its function returned is ended; ` +
+        "do not return a stream that stays open, such as a logger",
+    );
+  });
   try {
     await stream.promises.finished(value, { cleanup: true });
   } catch (error) {
-    if ((error as NodeJS.ErrnoException | undefined)?.code !== "ERR_STREAM_PREMATURE_CLOSE")
-      throw error;
+    const { code } = (error ?? {}) as Fields;
+    if (!isResponse || code !== "ERR_STREAM_PREMATURE_CLOSE") throw error; // Its client has left.
+  } finally {
+    cancelWarning();
   }
 }

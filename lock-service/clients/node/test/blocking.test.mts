@@ -33,7 +33,7 @@ async function resumeAfter(peer: FakePeer, program: Program, keepAlives: number)
   return program;
 }
 
-void suite("a blocked event loop", { concurrency: 4, timeout: 100_000 }, () => {
+void suite("a blocked event loop", { concurrency: 5, timeout: 100_000 }, () => {
   test("keeps its lease through a failover by name, while the thread pool is full", async (t) => {
     const [first, second] = [await FakePeer.start(t), await FakePeer.start(t)];
     const peers = [{ clientAddress: second.endpoint.replace("127.0.0.1", "localhost") }];
@@ -77,6 +77,18 @@ void suite("a blocked event loop", { concurrency: 4, timeout: 100_000 }, () => {
     const peer = await FakePeer.start(t);
     peer.script = ({ op }) => (op === "keepAlive" ? { lostOmitted: 1 } : undefined);
     const program = peer.run(work(), `{ ${TTL} }`);
+    await blocked(program);
+    const output = "blocks\nfalse\nLeaseLostError expired\n";
+    assert.deepEqual(await resumeAfter(peer, program, KEEP_ALIVES), { status: 0, output });
+  });
+
+  test("counts no keep-alive before it has searched for omitted losses", async (t) => {
+    const peer = await FakePeer.start(t);
+    peer.script = ({ op }) =>
+      op === "keepAlive" ? { lost: [{ lock: "other", token: 2 }], lostOmitted: 1 } : undefined;
+    const code = `const { signal } = await client.acquire("other");
+      ${work("await new Promise((resolve) => (signal.onabort = resolve))").replace("(lease)", "async (lease)")}`;
+    const program = peer.run(code, `{ ${TTL} }`);
     await blocked(program);
     const output = "blocks\nfalse\nLeaseLostError expired\n";
     assert.deepEqual(await resumeAfter(peer, program, KEEP_ALIVES), { status: 0, output });

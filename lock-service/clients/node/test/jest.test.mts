@@ -34,5 +34,6 @@ test("Jest's default set-up can use a signal and fake timers, and ends by itself
   assert.equal(peer.all("release").length, 2);
 });
 
-// The compiler checks this: a fake needs only the public members.
+// The compiler checks these: a fake needs only the public members, and mocks follow the last overload.
 export const asClient = (fake: Pick<Client, keyof Client>): Client => fake;
+export const tokenOf = (lease: Awaited<ReturnType<Client["acquire"]>>): number => lease.token;

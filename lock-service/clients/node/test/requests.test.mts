@@ -219,3 +219,18 @@ test("a lock whose value is refused is released, and its work does not begin", a
   await assert.rejects(running, { code: "limit-exceeded" });
   assert.equal((await peer.received("release")).token, peer.all("publish")[0]?.token);
 });
+
+test("a listener finds every lease invalid that was reported as lost with its own", async (t) => {
+  const peer = await FakePeer.start(t);
+  const client = peer.client({ ttlMillis: 3000 });
+  const [a, b] = [await client.acquire("a"), await client.acquire("b")];
+  const isValid = new Promise(
+    (resolve) =>
+      (a.signal.onabort = () => {
+        resolve(b.isValid());
+      }),
+  );
+  const lost = [a, b].map(({ lock, token }) => ({ lock, token }));
+  peer.script = ({ op }) => (op === "keepAlive" ? { lost } : undefined);
+  assert.equal(await isValid, false);
+});

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { exec, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { createReadStream } from "node:fs";
 import { createServer, get, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { PassThrough, Readable, Writable } from "node:stream";
@@ -21,13 +22,13 @@ const sink = (): Writable =>
 /** Each returns running work, and a function that ends it with a success or a failure. */
 const RUNNING: Record<string, () => [unknown, (succeeds: boolean) => unknown]> = {
   "a child process": () => {
-    const child = exec("read code; exit $code");
-    return [child, (succeeds) => child.stdin?.end(succeeds ? "0\n" : "3\n")];
+    const child = spawn("sh", ["-c", "seq 100000; read code; exit $code"]);
+    return [child, (succeeds) => child.stdin.end(succeeds ? "0\n" : "3\n")];
   },
   "the destination of a pipe": () => {
     const source = new PassThrough();
     const it = source.pipe(sink());
-    return [it, (succeeds) => (succeeds ? source.end("a") : it.destroy(new Error("full")))];
+    return [it, (succeeds) => (succeeds ? source.end("a") : it.destroy())];
   },
   "a stream that is being read": () => {
     const it = new Readable({ read: () => undefined }).resume();
@@ -141,12 +142,14 @@ test("work that would begin after the release is refused, by the types too", asy
   // @ts-expect-error A generator
   await assert.rejects(client.once("a", HOURLY, generator), refused(/iterate/));
   assert.equal(peer.all("release").at(-1)?.outcome, "failed");
-  for (const unread of [Readable.from("a"), new PassThrough(), new ReadableStream()])
-    await assert.rejects(
-      client.withLock("a", () => unread),
-      refused(/pipeline/),
-    );
-  assert.equal(peer.all("release").length, 6);
+  for (const unread of [
+    () => createReadStream("/no/such/file"),
+    () => new PassThrough(),
+    () => new ReadableStream(),
+    () => process.stdout,
+  ])
+    await assert.rejects(client.withLock<unknown>("a", unread), refused(/pipeline/));
+  assert.equal(peer.all("release").length, 7);
 });
 
 test("finished work and other values are returned as they are, also by a generic wrapper", async (t) => {
@@ -183,4 +186,16 @@ test("a response that has ended frees the lock, although its reader is slow", as
   const [, response] = (await once(server, "request")) as [unknown, ServerResponse];
   await client.withLock("a", () => response.end(Buffer.alloc(50_000_000)));
   assert.equal(response.writableFinished, false);
+});
+
+test("a stream that nothing ends is named as the cause of a long hold", async (t) => {
+  const logger = new PassThrough().resume();
+  const warnings: string[] = [];
+  const onWarning = (message: string): unknown => [warnings.push(message), logger.end()];
+  await (
+    await FakePeer.start(t)
+  )
+    .client({ timeoutMillis: 2000, onWarning })
+    .withLock("a", () => logger);
+  assert.match(warnings.join(), /'a' stays held until the stream/);
 });
