@@ -73,7 +73,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerService implements EventLoop {
   private static final long MEASURE_EVERY_NANOS = 100_000_000L;
-  private static final int PAST_EVENTS_MAX = 200;
 
   private final PeerContext context;
   private final ClientTurns turns = new ClientTurns();
@@ -187,7 +186,7 @@ public final class PeerService implements EventLoop {
    * @return false when the loop takes no more: the taker will not be called
    */
   public boolean pastEvents(String lock, long before, Consumer<PastEvents> taker) {
-    return context.node().execute(() -> taker.accept(events.past(lock, before, PAST_EVENTS_MAX)));
+    return events.past(lock, before, taker);
   }
 
   /** See {@link HoldFeed#recordWith}. */

@@ -19,9 +19,11 @@ import io.holdfast.service.context.PeerContext;
 import io.holdfast.service.metrics.LimitUse;
 import io.holdfast.service.metrics.PeerCounter;
 import io.holdfast.service.metrics.PeerGauge;
+import io.holdfast.service.settings.PeerServiceSettings;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,7 @@ public final class ClientEvents {
   private final Subscriptions subscriptions;
   private final ClientAnswers answers;
   private final Watches watches;
+  private final PastReads pastReads;
   private final HoldEnds holdEnds = new HoldEnds();
   private final LeaseLosses losses;
   private final LeaseLosses replayedLosses;
@@ -52,7 +55,10 @@ public final class ClientEvents {
     this.connections = connections;
     this.subscriptions = new Subscriptions(context, replies, this::push, asking);
     this.answers = new ClientAnswers(context, subscriptions, queries, replies, connections);
-    this.watches = new Watches(context, this::push);
+    PeerServiceSettings.Window bounds = context.settings().window();
+    WatchWindow window = new WatchWindow(bounds.eventsMax(), bounds.bytesMax());
+    this.watches = new Watches(context, window, this::push);
+    this.pastReads = new PastReads(context, window, task -> context.node().execute(task));
     this.losses = new LeaseLosses(context, false);
     this.replayedLosses = new LeaseLosses(context, true);
   }
@@ -74,9 +80,9 @@ public final class ClientEvents {
     return watches.unwatch(channel, request);
   }
 
-  /** The remembered events of a lock below a log index. */
-  public PastEvents past(String lock, long before, int most) {
-    return watches.past(lock, before, most);
+  /** Asks for the remembered events of a lock below a log index; false if refused. Any thread. */
+  public boolean past(String lock, long before, Consumer<PastEvents> taker) {
+    return pastReads.request(lock, before, taker);
   }
 
   public boolean hasAttachments() {
@@ -150,10 +156,11 @@ public final class ClientEvents {
 
   public void endTurn() {
     watches.endTurn();
+    pastReads.endTurn();
   }
 
   public long untilNextWakeNanos() {
-    return watches.untilNextWakeNanos();
+    return Math.min(watches.untilNextWakeNanos(), pastReads.untilNextWakeNanos());
   }
 
   /** Tells the audit trail how many lost holds it has not been given. */

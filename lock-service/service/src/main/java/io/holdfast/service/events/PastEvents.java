@@ -6,7 +6,7 @@ import java.util.List;
  * A page of the events that a peer remembers of one lock.
  *
  * @param events the newest first
- * @param more whether the peer may remember older ones
+ * @param more whether the peer remembers older ones
  * @param firstIndex the log index from which on it remembers all events, of any lock
  * @param firstTimeMillis the time of the oldest of those; 0 if there is none, or it has none
  */

@@ -39,12 +39,14 @@ final class WatchWindow {
   private final long bytesMax;
   private final PackedRecords events = new PackedRecords(0);
   private final Event.@Nullable LockChanged[] newest = new Event.LockChanged[OBJECTS_MAX];
+  private final LockIndex byLock;
   private long detailBytes;
   private long lostThrough;
 
   WatchWindow(int countMax, long bytesMax) {
     this.countMax = countMax;
     this.bytesMax = bytesMax;
+    this.byLock = new LockIndex(countMax, this::lockOf);
   }
 
   /** Adds an event; indexes never decrease, and one index may cause several events. */
@@ -65,6 +67,8 @@ final class WatchWindow {
     packed.int16(packed.size() + LENGTH_BYTES - counted);
     detailBytes += packed.size() - counted;
     newest[slot(nextNumber())] = event;
+    byLock.removeBefore(firstNumber());
+    byLock.add(nextNumber(), event.lock());
     events.add(packed.toByteArray());
   }
 
@@ -75,6 +79,7 @@ final class WatchWindow {
   void restartAfter(long index) {
     Arrays.fill(newest, null);
     events.reset(nextNumber() + 1);
+    byLock.removeBefore(firstNumber());
     detailBytes = 0;
     lostThrough = index;
   }
@@ -114,8 +119,12 @@ final class WatchWindow {
     return new WireReader(events.get(number)).number("index");
   }
 
-  /** The lock of an event that is kept. Cheaper than {@link #get}. */
-  String lockOf(long number) {
+  /** Finds the numbers of a selection's events, until the window changes. */
+  LockIndex.Search search(Selection selection) {
+    return byLock.search(selection);
+  }
+
+  private String lockOf(long number) {
     WireReader packed = new WireReader(events.get(number));
     packed.number("index");
     packed.u8("change");

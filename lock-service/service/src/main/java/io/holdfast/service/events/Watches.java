@@ -11,12 +11,10 @@ import io.holdfast.service.context.PeerContext;
 import io.holdfast.service.metrics.PeerCounter;
 import io.holdfast.service.settings.Batch;
 import io.holdfast.service.settings.PeerServiceSettings;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -27,15 +25,16 @@ import org.jspecify.annotations.Nullable;
  * the peer buffers nothing for a slow client. When the client is ready again, the watch goes on
  * from its position. If the window has moved past it, the client must read the locks again.
  *
- * <p>A turn sends a bounded part of what is new, to the clients in turn. So many watches of one
- * client hold up neither the requests nor the watches of others.
+ * <p>A watch that has sent everything is idle. It has no position and costs nothing, until an event
+ * of its locks makes it due. A turn sends a bounded part of what is due, to the clients in turn. So
+ * many watches of one client hold up neither the requests nor the watches of others.
  */
 final class Watches {
 
   /** After a turn that used all its {@link Batch#WATCH_STEPS}, watches wait for a moment. */
   static final long REST_NANOS = 1_000_000;
 
-  private static final int COST_OF_SENDING = 8;
+  static final int COST_OF_SENDING = 8;
 
   /** Each client may use this part of a turn's steps, however many clients there are. */
   private static final int CLIENTS_PER_TURN = 4;
@@ -44,82 +43,85 @@ final class Watches {
   private final BiConsumer<ClientChannel, Event> pusher;
   private final WatchWindow window;
   private final Map<ClientChannel, Connection> connections = new LinkedHashMap<>();
-  private final Map<String, Client> clients = new LinkedHashMap<>();
+  private final SelectionMap<Topic> topics = new SelectionMap<>();
 
-  /** The client whose turn is next comes first. */
-  private final Deque<Client> turns = new ArrayDeque<>();
+  /** The watches that may have something to send, by client. Whose turn is next comes first. */
+  private final Map<String, Set<Watch>> due = new LinkedHashMap<>();
+
+  /** The connections that were not ready for a due watch. The next one to ask comes first. */
+  private final Set<Connection> slow = new LinkedHashSet<>();
 
   private final ClientShares shares;
-  private boolean behind;
-  private long restsUntilNanos;
-  private boolean stopped;
-  private boolean fresh;
 
-  Watches(PeerContext context, BiConsumer<ClientChannel, Event> pusher) {
+  /** Whether the last turn has left watches due. */
+  private boolean behind;
+
+  private long restsUntilNanos;
+
+  Watches(PeerContext context, WatchWindow window, BiConsumer<ClientChannel, Event> pusher) {
     this.context = context;
     this.pusher = pusher;
-    PeerServiceSettings.Window bounds = context.settings().window();
-    this.window = new WatchWindow(bounds.eventsMax(), bounds.bytesMax());
+    this.window = window;
     this.shares =
         new ClientShares(
             context.settings().bounds().watchesMax(), context.settings().sharePercent());
   }
 
   private static final class Connection {
+    private final ClientChannel channel;
     private final Map<Long, Watch> watches = new TreeMap<>();
+
+    /** Its watches that become due when the channel is ready again. */
+    private final Set<Watch> paused = new LinkedHashSet<>();
 
     /** The principal, or the address of a client without one. */
     private final String client;
 
     private long lastWatch;
 
-    private Connection(String client) {
+    private Connection(ClientChannel channel, String client) {
+      this.channel = channel;
       this.client = client;
     }
   }
 
-  /** All connections of one client, as long as they watch anything. */
-  private static final class Client {
-    private final String name;
+  /** The watches of one selection, as long as it has any. */
+  private static final class Topic {
+    private final Selection selection;
+    private final Set<Watch> idle = new LinkedHashSet<>();
+    private int watchCount;
 
-    /** The watch whose turn is next comes first. */
-    private final Deque<Watch> watches = new ArrayDeque<>();
+    /** No later event is for its watches. */
+    private long lastNumber;
 
-    /** How many of them may have something to send. */
-    private int unserved;
-
-    private Client(String name) {
-      this.name = name;
+    private Topic(Selection selection, long lastNumber) {
+      this.selection = selection;
+      this.lastNumber = lastNumber;
     }
   }
 
+  /** Between turns it is in exactly one set: idle, due or paused. */
   private static final class Watch {
-    private final ClientChannel channel;
+    private final Connection connection;
     private final long id;
-    private final @Nullable String lock;
-    private final String prefix;
+    private final Topic topic;
 
     /** The client has seen all before this index, even if this peer is still behind it. */
     private final long fromIndex;
 
+    /** It has sent its events below this number. Without a meaning while it is idle. */
     private long nextNumber;
-    private boolean ended;
 
-    /** Whether more of what is new has to wait for another turn. */
-    private boolean isBehind;
-
-    private Watch(ClientChannel channel, long id, Request.Watch ask, long nextNumber) {
-      this.channel = channel;
-      this.id = id;
-      this.lock = ask.lock();
-      this.prefix = ask.prefix() == null ? "" : ask.prefix();
-      this.fromIndex = ask.from();
+    private Watch(Connection connection, Topic topic, long fromIndex, long nextNumber) {
+      this.connection = connection;
+      this.id = ++connection.lastWatch;
+      this.topic = topic;
+      this.fromIndex = fromIndex;
       this.nextNumber = nextNumber;
     }
 
-    private boolean wants(Event.LockChanged event) {
-      return event.index() >= fromIndex
-          && (lock != null ? lock.equals(event.lock()) : event.lock().startsWith(prefix));
+    private boolean hasMore() {
+      return nextNumber <= topic.lastNumber;
     }
   }
 
@@ -137,44 +139,35 @@ final class Watches {
       return refusal;
     }
     if (connection == null) {
-      connection = new Connection(name);
+      connection = new Connection(channel, name);
       connections.put(channel, connection);
     }
     boolean resumes = ask.from() > 0 && ask.from() <= context.appliedIndex();
     boolean reread = resumes && ask.from() < window.firstIndex();
     long start = resumes && !reread ? window.numberOf(ask.from()) : window.nextNumber();
-    Watch watch = new Watch(channel, ++connection.lastWatch, ask, start);
+    Selection selection = Selection.of(ask);
+    Topic topic =
+        topics.computeIfAbsent(selection, () -> new Topic(selection, window.nextNumber() - 1));
+    topic.watchCount++;
+    Watch watch = new Watch(connection, topic, ask.from(), start);
     connection.watches.put(watch.id, watch);
-    clientCalled(connection.client).watches.add(watch);
     shares.add(connection.client, 1);
-    fresh = true;
+    schedule(watch);
     long index = resumes && !reread ? ask.from() - 1 : context.appliedIndex();
     return new Reply.Watching(watch.id, index, reread);
-  }
-
-  private Client clientCalled(String name) {
-    Client known = clients.get(name);
-    if (known != null) {
-      return known;
-    }
-    Client client = new Client(name);
-    clients.put(name, client);
-    turns.add(client);
-    return client;
   }
 
   Reply unwatch(ClientChannel channel, Request.Unwatch ask) {
     Connection connection = connections.get(channel);
     Watch watch = connection == null ? null : connection.watches.remove(ask.watch());
-    if (connection == null || watch == null) {
+    if (watch == null) {
       return Reply.Failed.of(
           ErrorCode.NOT_FOUND,
           "watch",
           Long.toString(ask.watch()),
           "this connection has no watch " + ask.watch());
     }
-    watch.ended = true;
-    shares.add(connection.client, -1);
+    end(watch);
     return new Reply.Unwatched(ask.watch());
   }
 
@@ -186,10 +179,22 @@ final class Watches {
   void closed(ClientChannel channel) {
     Connection connection = connections.remove(channel);
     if (connection != null) {
-      connection.watches.values().forEach(watch -> watch.ended = true);
-      shares.add(connection.client, -connection.watches.size());
-      fresh = true;
+      connection.watches.values().forEach(this::end);
+      slow.remove(connection);
     }
+  }
+
+  private void end(Watch watch) {
+    watch.topic.idle.remove(watch);
+    watch.connection.paused.remove(watch);
+    Set<Watch> ofClient = due.get(watch.connection.client);
+    if (ofClient != null && ofClient.remove(watch) && ofClient.isEmpty()) {
+      due.remove(watch.connection.client);
+    }
+    if (--watch.topic.watchCount == 0) {
+      topics.remove(watch.topic.selection);
+    }
+    shares.add(watch.connection.client, -1);
   }
 
   int count() {
@@ -204,42 +209,34 @@ final class Watches {
   void event(LockEvent event, Event.@Nullable Cause cause) {
     Event.LockChanged change = LockChanges.of(event, context.machine().entryWallMillis(), cause);
     if (change != null) {
+      topics.forEachContaining(change.lock(), this::wake);
       window.add(change);
-      fresh = true;
     }
-  }
-
-  /**
-   * What happened to a lock before a log index, as far as the window reaches.
-   *
-   * @param most is exceeded by the further events of one entry, so that the next page can begin at
-   *     an index
-   */
-  PastEvents past(String lock, long before, int most) {
-    List<PastEvent> found = new ArrayList<>();
-    long first = window.numberOf(window.firstIndex());
-    long number = window.numberOf(before);
-    while (number > first && (found.size() < most || sameEntryAsBefore(number))) {
-      number--;
-      if (window.lockOf(number).equals(lock)) {
-        Event.LockChanged event = window.get(number);
-        found.add(new PastEvent(event, millisSince(event)));
-      }
-    }
-    long firstTimeMillis = first < window.nextNumber() ? window.get(first).timeMillis() : 0;
-    return new PastEvents(found, number > first, window.firstIndex(), firstTimeMillis);
-  }
-
-  /** A peer that replays its log has only just seen events that are hours old. */
-  private long millisSince(Event.LockChanged event) {
-    long logged = event.timeMillis() == 0 ? 0 : context.wallMillis() - event.timeMillis();
-    return Math.max(context.millisSince(event.index()), logged);
   }
 
   /** Events up to and including this index were not seen. */
   void restartAfter(long index) {
+    topics.forEach(this::wake);
     window.restartAfter(index);
-    fresh = true;
+  }
+
+  /** The window's next number concerns the topic. */
+  private void wake(Topic topic) {
+    topic.lastNumber = window.nextNumber();
+    while (!topic.idle.isEmpty()) {
+      Watch watch = removeFirst(topic.idle);
+      watch.nextNumber = topic.lastNumber;
+      schedule(watch);
+    }
+  }
+
+  /** Makes a watch that is in no set due or idle. */
+  private void schedule(Watch watch) {
+    if (watch.hasMore()) {
+      due.computeIfAbsent(watch.connection.client, client -> new LinkedHashSet<>()).add(watch);
+    } else {
+      watch.topic.idle.add(watch);
+    }
   }
 
   /** Sends new events to the clients that are ready. */
@@ -247,46 +244,46 @@ final class Watches {
     if (behind && untilNextWakeNanos() > 0) {
       return;
     }
-    if (fresh || (stopped && !behind)) {
-      fresh = false;
-      stopped = false;
-      behind = true;
-      turns.forEach(client -> client.unserved = client.watches.size());
-    }
-    if (!behind) {
-      return;
-    }
-    behind = false;
     int left = context.sizeOf(Batch.WATCH_STEPS);
-    int share = Math.max(1, left / Math.min(CLIENTS_PER_TURN, Math.max(1, turns.size())));
-    for (int i = turns.size(); i > 0 && !behind; i--) {
-      Client client = turns.remove();
-      left -= serve(client, share);
-      if (client.watches.isEmpty()) {
-        clients.remove(client.name);
-      } else {
-        turns.add(client);
-      }
-      behind = left <= 0;
+    resumeReady(left);
+    int share = Math.max(1, left / Math.min(CLIENTS_PER_TURN, Math.max(1, due.size())));
+    for (int i = due.size(); i > 0 && left > 0; i--) {
+      left -= serve(due.keySet().iterator().next(), share);
     }
-    behind |= turns.stream().anyMatch(client -> client.unserved > 0);
+    behind = !due.isEmpty();
     restsUntilNanos = context.nowNanos() + REST_NANOS;
   }
 
-  /** Serves the watches of a client in turn, and returns what that cost. */
-  private int serve(Client client, int most) {
+  /** Asks at most so many of the slow connections whether they are ready again. */
+  private void resumeReady(int most) {
+    for (int i = Math.min(most, slow.size()); i > 0; i--) {
+      Connection connection = removeFirst(slow);
+      if (connection.channel.isReady()) {
+        connection.paused.forEach(this::schedule);
+        connection.paused.clear();
+      } else {
+        slow.add(connection);
+      }
+    }
+  }
+
+  /** Serves the due watches of a client in turn, and returns what that cost. */
+  private int serve(String client, int most) {
+    Set<Watch> watches = Objects.requireNonNull(due.remove(client));
     int cost = 0;
-    while (client.unserved > 0 && cost < most) {
-      Watch watch = client.watches.remove();
-      cost += 1 + send(watch, most - cost);
-      if (watch.isBehind) {
-        client.watches.addFirst(watch);
-        return cost;
+    while (!watches.isEmpty() && cost < most) {
+      Watch watch = removeFirst(watches);
+      cost++;
+      if (watch.connection.channel.isReady()) {
+        cost += send(watch, most - cost);
+        (watch.hasMore() ? watches : watch.topic.idle).add(watch);
+      } else {
+        watch.connection.paused.add(watch);
+        slow.add(watch.connection);
       }
-      if (!watch.ended) {
-        client.watches.add(watch);
-      }
-      client.unserved--;
+    }
+    if (!watches.isEmpty()) {
+      due.put(client, watches);
     }
     return cost;
   }
@@ -296,46 +293,47 @@ final class Watches {
     return behind ? Math.max(0, restsUntilNanos - context.nowNanos()) : Long.MAX_VALUE;
   }
 
-  /** Sends what is new for the watch, and returns what that cost. */
+  /**
+   * Sends what is new for the watch, and returns what that cost. It sends at least one entry's
+   * events, and those in one turn, so a client has seen either all events of an index or none.
+   */
   private int send(Watch watch, int most) {
-    watch.isBehind = false;
-    if (watch.ended || watch.nextNumber == window.nextNumber()) {
-      return 0;
-    }
-    if (!watch.channel.isReady()) {
-      stopped = true;
-      return 0;
-    }
     if (watch.nextNumber < window.firstNumber() && window.firstIndex() <= watch.fromIndex) {
       // What was lost lies before the index asked for.
       watch.nextNumber = window.firstNumber();
     } else if (watch.nextNumber < window.firstNumber()) {
       watch.nextNumber = window.nextNumber();
       context.metrics().add(PeerCounter.WATCHES_RESET);
-      pusher.accept(watch.channel, new Event.WatchReset(watch.id, context.appliedIndex()));
+      pusher.accept(
+          watch.connection.channel, new Event.WatchReset(watch.id, context.appliedIndex()));
       return COST_OF_SENDING;
     }
+    LockIndex.Search search = window.search(watch.topic.selection);
     int cost = 0;
-    while (watch.nextNumber < window.nextNumber()) {
-      if (cost >= most && !sameEntryAsBefore(watch.nextNumber)) {
-        watch.isBehind = true;
-        return cost;
-      }
-      Event.LockChanged event = window.get(watch.nextNumber++);
-      cost++;
-      if (watch.wants(event)) {
-        pusher.accept(watch.channel, event.to(watch.id));
-        cost += COST_OF_SENDING;
+    long index = 0;
+    while (watch.hasMore()) {
+      Event.LockChanged event = window.get(watch.nextNumber);
+      if (!watch.topic.selection.contains(event.lock())) {
+        long number = search.next(watch.nextNumber);
+        watch.nextNumber = number == LockIndex.NONE ? window.nextNumber() : number;
+      } else if (cost > 0 && cost + search.steps() >= most && event.index() != index) {
+        break;
+      } else {
+        watch.nextNumber++;
+        index = event.index();
+        cost++;
+        if (event.index() >= watch.fromIndex) {
+          pusher.accept(watch.connection.channel, event.to(watch.id));
+          cost += COST_OF_SENDING;
+        }
       }
     }
-    return cost;
+    return cost + search.steps();
   }
 
-  /**
-   * The events of one entry leave in one turn, so a client has seen either all events of an index
-   * or none.
-   */
-  private boolean sameEntryAsBefore(long number) {
-    return number > window.firstNumber() && window.indexOf(number - 1) == window.indexOf(number);
+  private static <T> T removeFirst(Set<T> queue) {
+    T first = queue.iterator().next();
+    queue.remove(first);
+    return first;
   }
 }

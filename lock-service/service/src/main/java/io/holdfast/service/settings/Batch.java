@@ -35,7 +35,10 @@ public enum Batch {
   DEFERRED_ACQUIRES(1_024),
   /** Requests or answers in one frame between peers. A peer refuses a frame with more. */
   FORWARDED(4_096),
-  /** Watches, and events for them, that one turn looks at. That takes about 0.1 ms. */
+  /**
+   * Watches, and events for them, that one turn looks at, and as many for readers of past events.
+   * That takes about 0.1 ms.
+   */
   WATCH_STEPS(1_024),
   /** Jobs that one turn judges. */
   JOBS_SWEPT(500),

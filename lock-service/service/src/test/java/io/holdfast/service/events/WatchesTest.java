@@ -21,18 +21,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many watches of one client beside a few of others. */
 class WatchesTest {
   private static final int CONNECTIONS = 20;
   private static final int WATCHES_EACH = 250;
   private static final int EVENTS = 30;
+  private static final int WINDOW_EVENTS = PeerServiceSettings.Window.DEFAULT.eventsMax();
 
   /** What each connection was sent, and how much all of them in this turn. */
   private final Map<ClientChannel, List<Long>> sent = new LinkedHashMap<>();
 
   private int sentInTurn;
+  private long lastIndex;
 
   private final PeerContext context =
       new PeerContext(
@@ -41,7 +46,8 @@ class WatchesTest {
           new LockStateMachine(),
           new Random(1),
           Batch.Sizes.DEFAULT);
-  private final Watches watches = new Watches(context, this::push);
+  private final Watches watches =
+      new Watches(context, new WatchWindow(WINDOW_EVENTS, 16L << 20), this::push);
 
   private void push(ClientChannel channel, Event event) {
     sent.get(channel).add(((Event.LockChanged) event).index());
@@ -51,6 +57,7 @@ class WatchesTest {
   /** A connection that is always ready, unless it is told otherwise. */
   private static final class Connection implements ClientChannel {
     private boolean ready = true;
+    private int asked;
 
     @Override
     public void reply(long id, Reply reply) {}
@@ -60,6 +67,7 @@ class WatchesTest {
 
     @Override
     public boolean isReady() {
+      asked++;
       return ready;
     }
 
@@ -68,10 +76,14 @@ class WatchesTest {
   }
 
   private Connection watching(String client, int count) {
+    return watching(client, count, i -> new Request.Watch(null, "", 0));
+  }
+
+  private Connection watching(String client, int count, IntFunction<Request.Watch> ask) {
     Connection connection = new Connection();
     sent.put(connection, new ArrayList<>());
     for (int i = 0; i < count; i++) {
-      assertThat(watches.watch(connection, client, new Request.Watch(null, "", 0)))
+      assertThat(watches.watch(connection, client, ask.apply(i)))
           .isInstanceOf(Reply.Watching.class);
     }
     return connection;
@@ -88,11 +100,66 @@ class WatchesTest {
   }
 
   private void happen(int events) {
+    happen(events, i -> "a");
+  }
+
+  private void happen(int events, IntFunction<String> lock) {
     Holder holder = new Holder(7, "", new FencingToken(1), AcquireMode.exclusive(), 1, false);
-    for (long index = 1; index <= events; index++) {
+    for (int i = 0; i < events; i++) {
+      context.setApplied(++lastIndex);
+      LockName name = LockName.of(lock.apply(i));
       watches.event(
-          new LockEvent.Freed(index, LockName.of("a"), holder, LockEvent.FreeCause.RELEASED), null);
+          new LockEvent.Freed(lastIndex, name, holder, LockEvent.FreeCause.RELEASED), null);
     }
+  }
+
+  private static Request.Watch ask(boolean byPrefix, String lock, long from) {
+    return byPrefix ? new Request.Watch(null, lock, from) : new Request.Watch(lock, null, from);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEventVisitsOnlyTheWatchesThatItMatchesAndIdleOnesAreNeverReset(boolean byPrefix) {
+    List<Connection> idle = new ArrayList<>();
+    for (int i = 0; i < 39; i++) {
+      String segment = "m/" + i + "/";
+      idle.add(watching("idle", WATCHES_EACH, n -> ask(byPrefix, segment + n + "/x", 0)));
+    }
+    Connection wanting = watching("idle", 1, n -> ask(byPrefix, "m/7/wanted", 0));
+
+    happen(WINDOW_EVENTS + 1, i -> "m/" + i % 40 + "/" + i + "/y");
+    happen(1, i -> "m/7/wanted");
+    endNextTurn();
+
+    assertThat(sent.get(wanting)).containsExactly(lastIndex);
+    assertThat(isBehind()).isFalse();
+    assertThat(idle).allMatch(connection -> connection.asked == 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWatchCatchesUpOverAFullWindowOfOtherLocksInOneTurn(boolean byPrefix) {
+    happen(WINDOW_EVENTS, i -> i % 30_000 == 5 ? "m" : (i % 2 == 0 ? "a/" : "z/") + i);
+    Connection late = watching("late", 1, n -> ask(byPrefix, "m", 1));
+
+    endNextTurn();
+
+    assertThat(sent.get(late)).containsExactly(6L, 30_006L, 60_006L);
+    assertThat(isBehind()).isFalse();
+  }
+
+  @Test
+  void aTurnAsksASlowConnectionOnceHoweverManyWatchesItHas() {
+    Connection slow = watching("slow", WATCHES_EACH);
+    slow.ready = false;
+    happen(1);
+    endNextTurn();
+    slow.asked = 0;
+
+    happen(1);
+    endNextTurn();
+
+    assertThat(slow.asked).isEqualTo(1);
   }
 
   @Test
