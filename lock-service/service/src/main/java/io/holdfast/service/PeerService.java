@@ -95,6 +95,10 @@ public final class PeerService implements EventLoop {
   private volatile long toldFounding;
   private boolean wasMember;
   private long measuredNanos;
+
+  /** The end of the snapshot that this peer started with, or 0; -1 before the first turn. */
+  private long storedSnapshotIndex = -1;
+
   private volatile PeerState state = PeerState.STARTING;
   private volatile boolean knowsLeader;
   private volatile List<String> clientAddresses = List.of();
@@ -307,6 +311,9 @@ public final class PeerService implements EventLoop {
 
   @Override
   public void turn(long nowNanos) {
+    if (storedSnapshotIndex < 0) {
+      storedSnapshotIndex = context.node().status().snapshotIndex();
+    }
     context.clock().setNow(nowNanos);
     boolean hearsAnew = context.node().isHeardOut();
     leaderRequests.beginTurn(nowNanos, hearsAnew);
@@ -677,7 +684,9 @@ public final class PeerService implements EventLoop {
 
     @Override
     public void restored(EntryId snapshotLast) {
-      context.metrics().add(PeerCounter.SNAPSHOTS_RESTORED);
+      if (snapshotLast.index() > storedSnapshotIndex) {
+        context.metrics().add(PeerCounter.SNAPSHOTS_RESTORED);
+      }
       context.setRestored(snapshotLast.index());
       context.renewLeaderHint();
       context.machine().drainEvents();
@@ -700,7 +709,9 @@ public final class PeerService implements EventLoop {
     }
 
     private void happened(LockEvent event, EntryId entry) {
-      observer.event(event);
+      if (!context.node().core().isReplayed(entry)) {
+        observer.event(event);
+      }
       Event.Cause cause = events.record(event, entry);
       timers.event(event);
       if (context.isReady()) {

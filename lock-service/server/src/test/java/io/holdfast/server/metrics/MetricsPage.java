@@ -15,7 +15,8 @@ final class MetricsPage {
 
       [Monitoring](../monitoring.md) has the alerts and the dashboard that use them.
 
-      Every peer applies every grant and release, so count these on the leader alone:
+      Counters leave out the log that a peer replays or fetches at its start. After that every peer
+      applies every grant and release, so count these on the leader alone:
 
       ```
       sum(rate(holdfast_peer_grants_total[5m]) * on (instance) holdfast_peer_leader)

@@ -64,7 +64,9 @@ final class LeaseLosses {
         firstOmittedIndex = freed.index();
       }
       lastOmittedIndex = freed.index();
-      context.metrics().add(PeerCounter.LOST_HOLDS_UNRECORDED);
+      if (!replayed) {
+        context.metrics().add(PeerCounter.LOST_HOLDS_UNRECORDED);
+      }
     }
   }
 
