@@ -139,6 +139,11 @@ func (s *session) close() error {
 		settled := (*task)(nil).start(func() error { s.periodRequests.Wait(); return nil })
 		s.awaitLocked(end, settled.done)
 		s.awaitKeepsLocked(end) // These give back what the withdrawals have found.
+		for _, r := range s.releases {
+			if r.atMaxHold { // The end of the session would give the hold another cause.
+				s.awaitLocked(end, r.done)
+			}
+		}
 	}
 	alive := s.remainingLocked() > 0
 	s.endLocked(Closed)

@@ -41,6 +41,26 @@ type parting struct {
 	endsLostRun bool
 	// Close has waited for the work, and now waits for its release.
 	endsStoppedWork bool
+	// The lease was lost at its maximum hold time.
+	atMaxHold bool
+}
+
+// A peer below this feature level refuses maxHold.
+const maxHoldLevel = 11
+
+// request is for a peer of this feature level, with what is left of the time to keep the lock.
+func (p parting) request(g grant, keep time.Duration, level int) fields {
+	request := fields{"op": "release", "lock": g.Lock, "token": g.Token}
+	if keep > 0 {
+		request["keepMillis"] = millis(keep)
+	}
+	if p.outcome != "" {
+		request["outcome"] = p.outcome
+	}
+	if p.atMaxHold && level >= maxHoldLevel {
+		request["maxHold"] = true
+	}
+	return request
 }
 
 // A release is repeated until its hold is gone.
@@ -101,7 +121,7 @@ func (s *session) dropLocked(g grant, reason LossReason) *release {
 		return nil
 	}
 	h := s.leases[g]
-	r := s.startReleaseLocked(g, parting{endsLostRun: h != nil && !h.period.IsZero()})
+	r := s.startReleaseLocked(g, parting{endsLostRun: h != nil && !h.period.IsZero(), atMaxHold: h != nil && reason == HoldExpired})
 	delete(s.unconfirmed, g)
 	if done := s.working[g]; done != nil {
 		close(done)
@@ -140,7 +160,7 @@ func (s *session) startReleaseLocked(g grant, p parting) *release {
 
 func (s *session) nextKeepLocked() (grant, *release) {
 	for g, r := range s.releases {
-		if r.parting != (parting{}) {
+		if r.parting != (parting{atMaxHold: r.atMaxHold}) { // A cause alone is no reason to stay.
 			return g, r
 		}
 	}
@@ -148,7 +168,7 @@ func (s *session) nextKeepLocked() (grant, *release) {
 }
 
 func (s *session) finishRelease(g grant, r *release) {
-	err := s.repeatRelease(g, r.keep, r.outcome)
+	err := s.repeatRelease(g, r.parting)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if r.err = err; err != nil && r.loss != "" {
@@ -160,16 +180,10 @@ func (s *session) finishRelease(g grant, r *release) {
 
 // repeatRelease tries until the hold or the session is gone. The token makes a new request id safe.
 // The time spent on refusals counts towards keep, so a refusal to keep the lock ends in a plain release.
-func (s *session) repeatRelease(g grant, keep time.Duration, outcome RunOutcome) error {
-	keepEnd := time.Now().Add(keep)
+func (s *session) repeatRelease(g grant, p parting) error {
+	keep, keepEnd := p.keep, time.Now().Add(p.keep)
 	for uncertain, logged := false, false; ; keep = time.Until(keepEnd) {
-		request := fields{"op": "release", "lock": g.Lock, "token": g.Token}
-		if keep > 0 {
-			request["keepMillis"] = millis(keep)
-		}
-		if outcome != "" {
-			request["outcome"] = outcome
-		}
+		request := func(level int) fields { return p.request(g, keep, level) }
 		reply, unanswered, err := s.doNumbered(context.Background(), request)
 		switch {
 		case err == errSessionEnded && s.loss == SessionEnded && !uncertain && !unanswered:

@@ -342,3 +342,29 @@ func TestRequestsBesideALongWaitLeaveNothingBehind(t *testing.T) {
 		equal(t, len(session.open.has)+len(session.unanswered.has), 1)
 	})
 }
+
+func TestOnlyTheReleaseAtTheMaximumHoldTimeSaysSoAndOnlyToAPeerThatKnowsIt(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		s := newScript(t)
+		s.set(func() { s.level = maxHoldLevel })
+		run := func(work func(context.Context, *Lease) error) <-chan error {
+			done := inBackground(func() error { return s.client.Run(background, "a", work, MaxHold(time.Second)) })
+			s.expect("acquire").answer(fields{"token": 1})
+			return done
+		}
+		done := run(succeeds)
+		release := s.expect("release")
+		equal(t, release.MaxHold, false)
+		release.answer(nil)
+		must(t, await(t, done))
+
+		done = run(func(ctx context.Context, _ *Lease) error { <-ctx.Done(); return nil })
+		equal(t, s.expect("release").MaxHold, true)
+		s.set(func() { s.level = maxHoldLevel - 1 })
+		s.disconnect()
+		release = s.expect("release")
+		equal(t, release.MaxHold, false)
+		release.answer(nil)
+		is(t, await(t, done), ErrLeaseLost)
+	})
+}

@@ -168,7 +168,9 @@ func (l *Lease) Publish(ctx context.Context, value string) error {
 	defer cancel()
 	ctx, stop := s.link.untilClose(ctx)
 	defer stop()
-	reply, uncertain, err := s.doNumbered(ctx, fields{"op": "publish", "lock": h.Lock, "token": h.Token, "value": value})
+	reply, uncertain, err := s.doNumbered(ctx, func(int) fields {
+		return fields{"op": "publish", "lock": h.Lock, "token": h.Token, "value": value}
+	})
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err == nil && reply.Error == "not-holder" {

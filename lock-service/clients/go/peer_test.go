@@ -30,6 +30,7 @@ type received struct {
 	jobFields
 	ID, RequestID, Acknowledged, Session, TTLMillis, HoldMillis, KeepMillis, Watch int64
 	WaitMillis                                                                     int64
+	MaxHold                                                                        bool
 	Outcome                                                                        RunOutcome
 	At                                                                             string
 	Op, Nonce, Lock, Waiter                                                        string

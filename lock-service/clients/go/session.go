@@ -342,13 +342,15 @@ func (s *session) do(ctx context.Context, call *call) (*message, error) {
 }
 
 // doNumbered sends a request under a new id, and reports whether an attempt has no final answer.
-func (s *session) doNumbered(ctx context.Context, request fields) (*message, bool, error) {
+// Each attempt is made for the feature level of its peer.
+func (s *session) doNumbered(ctx context.Context, request func(level int) fields) (*message, bool, error) {
 	number, err := s.openNumber(ctx)
 	if err != nil {
 		return nil, false, err
 	}
 	defer s.closeNumber(number)
-	call := &call{build: func() fields { return s.numbered(number, request) }}
+	call := &call{}
+	call.build = func() fields { return s.numbered(number, request(call.conn.welcome.Level)) }
 	reply, err := s.do(ctx, call)
 	return reply, call.uncertain, err
 }

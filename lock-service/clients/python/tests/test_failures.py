@@ -212,6 +212,20 @@ class MaximumHoldTest(ScriptedTest):
         self.expect_release(1)
         self.assert_lost(lease, "hold-expired")
 
+    def test_only_the_release_at_that_time_says_so_and_only_to_a_peer_that_knows_it(self):
+        for level, seconds, expected in (10, 100, None), (11, 100, True), (11, 0, None):
+            self.client.close()
+            self.peer.level = level
+            self.connect()
+            acquiring = self.start(max_hold=100)
+            self.grant(1)
+            lease = acquiring.result(TIMEOUT)
+            with self.later(seconds):
+                self.threads.submit(lease.release)
+                release = self.peer.expect("release")
+            self.peer.answer(release, result="released")
+            self.assertIs(release.get("maxHold"), expected)
+
     def test_a_block_that_overruns_fails_before_any_timer_notices(self):
         acquiring = self.start(max_hold=100)
         self.grant(1)

@@ -24,7 +24,7 @@ QUEUED_NANOS = 7_000_000_000
 """An overloaded peer admits or closes a connection after 8 s at the latest, and under TLS it can
 give no other sign. A peer that hangs does neither, and wrong settings fail at once."""
 JOB_OPTIONS_LEVEL = 9
-FIELD_LEVELS = {"confirmsStart": 9, "lateAfterMillis": 9, "confirmsEveryStart": 10}
+FIELD_LEVELS = {"confirmsStart": 9, "lateAfterMillis": 9, "confirmsEveryStart": 10, "maxHold": 11}
 CREDENTIAL_ERRORS = ("unauthorized", "forbidden")
 
 PROBE = {"op": "keepAlive", "session": 2**53 - 1}

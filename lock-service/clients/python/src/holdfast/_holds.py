@@ -354,6 +354,7 @@ class Holds:
         keep_end = time.monotonic() + fields.get("keepMillis", 0) / 1000
         while True:
             with session.numbered_call("release", **fields) as call:
+                call.advisory = {"maxHold": True} if hold.lost == "hold-expired" else {}
                 try:
                     reply, _ = await session.call(call, math.inf)
                     if reply["ok"]:

@@ -455,6 +455,21 @@ public final class Lease implements AutoCloseable {
     return this;
   }
 
+  /**
+   * Makes the release name the maximum hold time as its cause, for watchers and the lock's history.
+   * It is for a caller that ends its work at a limit of its own; {@link DistributedLock#maxHold}
+   * and {@link #endAfter} need no call. Does nothing with a cached lock, or after the release.
+   * Never waits.
+   *
+   * @return this
+   */
+  public Lease reportMaxHold() {
+    if (core instanceof LeaseCore hold && !released) {
+      hold.reportMaxHold();
+    }
+    return this;
+  }
+
   private void endRun(RunOutcome outcome) {
     if (core.attempt() == null) {
       release();

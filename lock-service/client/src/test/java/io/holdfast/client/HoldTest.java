@@ -54,7 +54,22 @@ class HoldTest {
     assertThat(lease.isValid()).isFalse();
     assertThat(told).containsExactly("HOLD_EXPIRED at 30000");
     assertThat(last(Request.Release.class).token()).as("it is given back").isEqualTo(4);
+    assertThat(last(Request.Release.class).maxHold()).isTrue();
     assertThatThrownBy(lease::release).hasMessageContaining("maximum hold time");
+  }
+
+  @Test
+  void aReleaseSaysThatTheHoldIsOverAlsoBeforeTheTimerHasRun() {
+    Lease early = script.held(client.lock("x").maxHold(Duration.ofSeconds(2)), 4);
+    Lease late = script.held(client.lock("y").maxHold(Duration.ofSeconds(2)), 5);
+    CompletableFuture<Void> unused = early.releaseAsync();
+    assertThat(last(Request.Release.class).maxHold()).isFalse();
+
+    script.runtime.sleep(Duration.ofSeconds(3));
+    unused = late.releaseAsync();
+    assertThat(last(Request.Release.class))
+        .returns(5L, Request.Release::token)
+        .returns(true, Request.Release::maxHold);
   }
 
   @Test
@@ -126,8 +141,9 @@ class HoldTest {
     script.enabledLevel = 10; // As in a rolling upgrade. The connection may outlast that.
     Lease lease = script.held(client.lock("x"), 4);
 
-    CompletableFuture<Void> unused = lease.finishAsync(Duration.ZERO);
+    CompletableFuture<Void> unused = lease.reportMaxHold().finishAsync(Duration.ZERO);
     assertThat(last(Request.Release.class).workEnded()).isEqualTo(isSent);
+    assertThat(last(Request.Release.class).maxHold()).isEqualTo(isSent);
   }
 
   /** A peer of the former version refuses a release under the name that the client gave. */

@@ -81,6 +81,9 @@ public final class LeaseCore implements Holding {
 
   private volatile @Nullable Integer exitCode;
 
+  /** Whether a user has ended its work at a maximum hold time that it enforces itself. */
+  private volatile boolean maxHoldReported;
+
   /** Whether a caller waits to hear that the lock cannot be kept, and then has the lease back. */
   private boolean takesRefusal;
 
@@ -225,7 +228,7 @@ public final class LeaseCore implements Holding {
             null,
             attempt != null,
             false,
-            false);
+            isAtMaxHold());
     session.release(grant, owner, waiter, last, Ignored.INSTANCE);
     lost(Loss.CLOSED);
   }
@@ -249,6 +252,17 @@ public final class LeaseCore implements Holding {
   /** Sets the exit code that the last release reports with its outcome. Any thread. */
   public void reportExitCode(int code) {
     exitCode = code;
+  }
+
+  /** Makes the last release say that the hold ended at its maximum hold time. Any thread. */
+  public void reportMaxHold() {
+    maxHoldReported = true;
+  }
+
+  /** By the clock, because work that polls its lease may release it before the timer runs. */
+  private boolean isAtMaxHold() {
+    HoldEnd known = end;
+    return maxHoldReported || (known != null && leftNanos(known) <= 0);
   }
 
   /** How long its release keeps the lock taken. Any thread. */
@@ -528,7 +542,7 @@ public final class LeaseCore implements Holding {
     }
     state = State.RELEASED;
     Release.Terms last =
-        new Release.Terms(keepMillis, outcome, exitCode, attempt != null, workEnded, false);
+        new Release.Terms(keepMillis, outcome, exitCode, attempt != null, workEnded, isAtMaxHold());
     if (keepMillis == 0) {
       gone();
       session.release(grant, owner, waiter, last, completion);
