@@ -164,6 +164,9 @@ final class JobAttempt {
   private Result finish(Job job, int commandsCode) {
     Outcome outcome = outcome(job, commandsCode);
     int exitCode = outcome == Outcome.TIMED_OUT ? ExitCodes.LEASE_LOST : commandsCode;
+    if (outcome == Outcome.TIMED_OUT && holdLeft().isZero()) {
+      lease.reportMaxHold();
+    }
     if (lease.period().isEmpty()) {
       boolean keeps = outcome == Outcome.SUCCEEDED || plan.rules().keepAfterFailure();
       release(keeps ? plan.rules().keepFor() : Duration.ZERO, false);

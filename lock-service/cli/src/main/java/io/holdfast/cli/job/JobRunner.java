@@ -11,6 +11,7 @@ import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.client.OutcomeUnknownException;
+import io.holdfast.client.Reads;
 import io.holdfast.client.UnavailableException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.Stack;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
@@ -91,6 +93,14 @@ final class JobRunner {
               + " take --grace longer (default: ${DEFAULT-VALUE}).")
   private Duration maxHold;
 
+  @Option(
+      names = "--owner",
+      paramLabel = "TEXT",
+      description =
+          "Who holds the lock, or why. Lists, the history and skipped commands show it (default: the"
+              + " command's name).")
+  private @Nullable String owner;
+
   @Mixin private PeriodOptions periodOptions;
 
   /** Checks the options, and returns the period that they name for a start at this instant. */
@@ -126,7 +136,8 @@ final class JobRunner {
 
   /** Acquires the lock, and runs the attempt if it is granted. */
   interface Turn<T> {
-    T take(DistributedLock wanted, Function<Lease, JobAttempt> attempt) throws InterruptedException;
+    T take(DistributedLock wanted, Reads reads, Function<Lease, JobAttempt> attempt)
+        throws InterruptedException;
   }
 
   /**
@@ -175,7 +186,10 @@ final class JobRunner {
     try (signals;
         client) {
       exit.install();
-      return turn.take(wanted(client), lease -> new JobAttempt(lease, plan, exit, signals, output));
+      return turn.take(
+          wanted(client),
+          client.reads(),
+          lease -> new JobAttempt(lease, plan, exit, signals, output));
     } finally {
       exit.remove();
       signals.dieIfCtrlCEndedCommand(output::endBySignal);
@@ -246,10 +260,12 @@ final class JobRunner {
 
   private DistributedLock wanted(HoldfastClient client) {
     DistributedLock wanted =
-        client
-            .lock(lock)
-            .owner(program())
-            .waiter(JobWaiter.within(System.getenv("HOLDFAST_SESSION")));
+        client.lock(lock).waiter(JobWaiter.within(System.getenv("HOLDFAST_SESSION")));
+    try {
+      wanted = wanted.owner(owner == null ? program() : owner);
+    } catch (IllegalArgumentException invalid) {
+      throw usage("--" + invalid.getMessage());
+    }
     if (hasMaxHold()) {
       // This process ends the command on time, under the lock. The service's limit is for a
       // command that it cannot end.

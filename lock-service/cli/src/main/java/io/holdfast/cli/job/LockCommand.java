@@ -9,6 +9,7 @@ import io.holdfast.client.DistributedLock;
 import io.holdfast.client.Lease;
 import io.holdfast.client.PeriodLock;
 import io.holdfast.client.PeriodResult;
+import io.holdfast.client.Reads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -142,7 +143,7 @@ public final class LockCommand implements Callable<Integer> {
         "holdfast lock",
         rules(period.isPresent()),
         output,
-        (wanted, attempt) -> {
+        (wanted, reads, attempt) -> {
           Optional<Lease> lease =
               notice.during(
                   runner.lock(),
@@ -151,7 +152,7 @@ public final class LockCommand implements Callable<Integer> {
                   () ->
                       period.isPresent()
                           ? acquire(runner.periodOptions().apply(wanted, period.get()), output)
-                          : acquire(inMode(wanted), output));
+                          : acquire(inMode(wanted), reads, output));
           return lease.isPresent()
               ? exitCode(attempt.apply(lease.get()).run().exitCode(), period.isPresent(), output)
               : exitCodes.ofSkip();
@@ -205,7 +206,7 @@ public final class LockCommand implements Callable<Integer> {
     return mode.semaphoreLimit == 0 ? wanted : wanted.semaphore(mode.semaphoreLimit);
   }
 
-  private Optional<Lease> acquire(DistributedLock wanted, JobOutput output)
+  private Optional<Lease> acquire(DistributedLock wanted, Reads reads, JobOutput output)
       throws InterruptedException {
     Optional<Lease> lease =
         wait.equals(Durations.FOREVER)
@@ -216,7 +217,8 @@ public final class LockCommand implements Callable<Integer> {
           runner.lock()
               + " was not granted within "
               + Durations.exact(wait.toMillis())
-              + ", so the command was skipped: the lock is in use, or kept after an earlier run");
+              + ", so the command was skipped: "
+              + SkipReasons.ofLock(reads, runner.lock()));
     }
     return lease;
   }
@@ -226,7 +228,7 @@ public final class LockCommand implements Callable<Integer> {
     if (result.granted()) {
       return Optional.of(result.lease());
     }
-    output.say("the command was skipped: " + result);
+    output.say("the command was skipped: " + SkipReasons.ofPeriod(result));
     return Optional.empty();
   }
 

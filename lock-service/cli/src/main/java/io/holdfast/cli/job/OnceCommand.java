@@ -156,7 +156,7 @@ public final class OnceCommand implements Callable<Integer> {
         "holdfast once",
         new JobAttempt.Rules(childrenWait, true, true, Duration.ZERO, false),
         output,
-        (wanted, attempts) -> {
+        (wanted, reads, attempts) -> {
           PeriodLock standby = runner.periodOptions().apply(wanted, period).standBy();
           PeriodResult answer =
               notice.during(
@@ -184,7 +184,8 @@ public final class OnceCommand implements Callable<Integer> {
   private Verdict afterSkip(PeriodResult answer, JobOutput output) {
     if (answer.status() != PeriodResult.Status.DONE) {
       output.say(
-          (answer.status() == PeriodResult.Status.RUNNING ? "the wait has ended: " : "") + answer);
+          (answer.status() == PeriodResult.Status.RUNNING ? "the wait has ended: " : "")
+              + SkipReasons.ofPeriod(answer));
       return Verdict.FAILED;
     }
     Optional<JobRun> failed = answer.run().filter(run -> run.outcome() != JobRun.Outcome.SUCCEEDED);

@@ -3,12 +3,18 @@ package io.holdfast.cli.job;
 import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.Main;
 import io.holdfast.cli.RunningCommand;
 import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Lease;
 import io.holdfast.client.LockInfo;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,6 +91,42 @@ class LockDurationsTest {
     assertThat(next.output().contains("the command was skipped")).isEqualTo(kept);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "lock, --max-hold=100ms,                            sleep 600,   max-hold",
+    "lock, --max-hold=1s --children-wait=1h,            sleep 600 &, max-hold",
+    "once, --max-hold=100ms --every=1h,                 sleep 600,   max-hold",
+    "lock, --max-hold=1h --children-wait=10ms,          sleep 600 &, ''",
+    "lock, --max-hold=1h,                               exit 76,     ''"
+  })
+  void onlyAJobThatIsEndedAtMaxHoldHasThatCause(
+      String command, String options, String script, String cause) throws Exception {
+    List<String> line = line(options + " --owner=hotfix", script);
+    line.set(0, command);
+    RunningCommand job = new RunningCommand(line);
+    assertThat(job.awaitExit()).as(job.output()).isEqualTo(ExitCodes.LEASE_LOST);
+
+    URL recent = URI.create("http://" + peer.endpoint() + "/v1/recent/" + lock).toURL();
+    try (InputStream page = recent.openStream()) {
+      JsonNode end = new ObjectMapper().readTree(page).at("/events/0");
+      assertThat(end.path("type").asText()).isEqualTo("released");
+      assertThat(end.path("owner").asText()).isEqualTo("hotfix");
+      assertThat(end.path("cause").asText()).isEqualTo(cause);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"lock, --wait=0s", "lock, --wait=0s --every=1h", "once, --wait=0s --every=1h"})
+  void aSkipNamesTheHoldersOwner(String command, String options) throws Exception {
+    try (Lease unused = rival.lock(lock).owner("freeze until Monday").acquire()) {
+      List<String> line = line(options, "true");
+      line.set(0, command);
+      RunningCommand job = new RunningCommand(line);
+      assertThat(job.awaitExit()).isEqualTo(ExitCodes.LOCK_NOT_GRANTED);
+      assertThat(job.output()).contains("'freeze until Monday'");
+    }
+  }
+
   @Test
   void anOverdueCommandHasTheLockWhileItCleansUpAndCountsAsFailed() throws Exception {
     String script =
@@ -135,6 +177,7 @@ class LockDurationsTest {
     "--keep-for=forever,   2, --keep-for must be at most 24h",
     "--keep-after-failure, 2, requires --keep-for",
     "--max-hold=0s,        2, --max-hold must be from 1ms",
+    "--owner=,             2, --owner must",
     "--keep-for=1s,        2, Add --wait 0s to skip it"
   })
   void aMistakeIsExplained(String options, int exitCode, String message) throws Exception {
