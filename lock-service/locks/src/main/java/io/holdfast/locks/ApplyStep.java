@@ -223,13 +223,13 @@ final class ApplyStep {
   }
 
   /** Keeps the lock taken after its holder is done. */
-  void keep(Hold hold, long millis) {
+  void keep(Hold hold, long millis, boolean atMaxHold) {
     state.change(hold.lock);
     state.change(hold.session);
     endValue(hold);
     state.keep(hold, millis);
     hold.lock.changedAt = index;
-    emit(new LockEvent.HoldTimed(index, hold.timed()));
+    emit(new LockEvent.HoldTimed(index, hold.timed(), atMaxHold));
   }
 
   private void endValue(Hold hold) {

@@ -117,7 +117,7 @@ final class LockCommands {
     }
     long keepMillis = step.endRun(hold, release);
     if (keepMillis > 0) {
-      step.keep(hold, keepMillis);
+      step.keep(hold, keepMillis, release.maxHold());
       RetryDelay.endIfLaterPeriodWaits(step, hold.lock);
       return new CommandResult.Released(release.lock(), release.token());
     }

@@ -886,7 +886,7 @@ final class ReferenceModel {
       return exceeded(Limit.TTL_CEILING_MILLIS, release.keepMillis());
     }
     if (release.keepMillis() > 0) {
-      keep(held, release.keepMillis(), false);
+      keep(held, release.keepMillis(), false, release.maxHold());
     } else {
       free(held, release.maxHold() ? FreeCause.RELEASED_AT_MAX_HOLD : FreeCause.RELEASED);
       grantWhatCanBe();
@@ -896,10 +896,14 @@ final class ReferenceModel {
 
   private void revoke(Held held, FreeCause cause) {
     events.add(new LockEvent.Freed(index, held.lock, held.holder, cause));
-    keep(held, java.util.Objects.requireNonNull(session(held.holder.session())).ttlMillis, true);
+    keep(
+        held,
+        java.util.Objects.requireNonNull(session(held.holder.session())).ttlMillis,
+        true,
+        false);
   }
 
-  private void keep(Held held, long millis, boolean revoked) {
+  private void keep(Held held, long millis, boolean revoked, boolean atMaxHold) {
     Holder holder = held.holder;
     held.holder =
         new Holder(
@@ -921,7 +925,7 @@ final class ReferenceModel {
       held.value = null;
       events.add(new LockEvent.ValueChanged(index, held.lock, holder.token(), Optional.empty()));
     }
-    events.add(new LockEvent.HoldTimed(index, held.timed()));
+    events.add(new LockEvent.HoldTimed(index, held.timed(), atMaxHold));
   }
 
   private CommandResult endHolds(Command.EndHolds end, long term) {

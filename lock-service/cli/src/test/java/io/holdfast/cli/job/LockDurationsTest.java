@@ -96,6 +96,8 @@ class LockDurationsTest {
     "lock, --max-hold=100ms,                            sleep 600,   max-hold",
     "lock, --max-hold=1s --children-wait=1h,            sleep 600 &, max-hold",
     "once, --max-hold=100ms --every=1h,                 sleep 600,   max-hold",
+    "lock, --max-hold=100ms --wait=0s --keep-for=1ms --keep-after-failure, sleep 600, max-hold",
+    "lock, --max-hold=100ms --every=1h --retry-delay=1ms, sleep 600, max-hold",
     "lock, --max-hold=1h --children-wait=10ms,          sleep 600 &, ''",
     "lock, --max-hold=1h,                               exit 76,     ''"
   })
@@ -106,6 +108,7 @@ class LockDurationsTest {
     RunningCommand job = new RunningCommand(line);
     assertThat(job.awaitExit()).as(job.output()).isEqualTo(ExitCodes.LEASE_LOST);
 
+    await("the end of a kept hold").until(() -> keptHolds().isEmpty());
     URL recent = URI.create("http://" + peer.endpoint() + "/v1/recent/" + lock).toURL();
     try (InputStream page = recent.openStream()) {
       JsonNode end = new ObjectMapper().readTree(page).at("/events/0");

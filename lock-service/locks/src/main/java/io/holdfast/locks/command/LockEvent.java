@@ -141,8 +141,14 @@ public sealed interface LockEvent {
 
   /**
    * A hold began that ends by itself, or its holder is done and the lock stays taken for a time.
+   *
+   * @param releasedAtMaxHold whether its client released it because the maximum hold time was over
    */
-  record HoldTimed(long index, TimedHold hold) implements LockEvent {
+  record HoldTimed(long index, TimedHold hold, boolean releasedAtMaxHold) implements LockEvent {
+    public HoldTimed(long index, TimedHold hold) {
+      this(index, hold, false);
+    }
+
     @Override
     public Kind kind() {
       return Kind.HOLD_TIMED;

@@ -28,7 +28,9 @@ final class HoldEnds {
   @Nullable Cause causeOf(LockEvent event, long timeMillis) {
     if (event instanceof LockEvent.HoldTimed timed) {
       TimedHold hold = timed.hold();
-      if (hold.kept() || timeMillis == 0) {
+      if (timed.releasedAtMaxHold()) {
+        dueMillis.put(hold.hold(), Long.MIN_VALUE); // It is kept, and its end has that cause.
+      } else if (hold.kept() || timeMillis == 0) {
         dueMillis.remove(hold.hold());
       } else {
         dueMillis.put(hold.hold(), timeMillis + hold.millis());
