@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.microsoft.playwright.Response;
 import io.holdfast.api.Limits;
 import io.holdfast.cli.cluster.ClusterPlan;
-import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.http.HttpApi;
-import io.holdfast.client.ClientListener;
-import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.JobPeriod;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LockInfo;
@@ -23,33 +21,27 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.HexFormat;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.ZipFile;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** An operator with a real browser in front of three real peers. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("slow")
-class ConsoleTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final int WIDTH = 1280;
-  private static final int HEIGHT = 860;
-
+class ConsoleTest extends ConsoleFixture {
   /** On the page of the documents, if they are to be written anew. */
   private static final Path PICTURE =
       Boolean.getBoolean("holdfast.docs.write")
@@ -72,83 +64,47 @@ class ConsoleTest {
           "'\"--><script>document.title=1</script>",
           "x".repeat(255));
 
-  @TempDir private static Path folder;
-  private static LocalCluster cluster;
-  private static HoldfastClient client;
-  private static Browser browser;
-  private static Session holder;
+  private Session holder;
 
   @TestFactory
   List<DynamicTest> inARealBrowser() {
     return Browser.ifInstalled(
-        dynamicTest("an operator signs in", ConsoleTest::signIn),
-        dynamicTest("names are text, whatever they hold", ConsoleTest::hostileNames),
-        dynamicTest("a stuck lock among thousands is found and freed", ConsoleTest::freeStuckLock),
-        dynamicTest("a forced release revokes what was shown, once", ConsoleTest::forceByToken),
-        dynamicTest("a session is ended", ConsoleTest::endSession),
-        dynamicTest("a silent client is not said to be alive", ConsoleTest::silentClient),
-        dynamicTest("a cached lock is not said to be in use", ConsoleTest::cachedLock),
-        dynamicTest("jobs are listed, and one is reset", ConsoleTest::jobs),
-        dynamicTest("a kept lock shows its client and its end", ConsoleTest::keptLock),
-        dynamicTest("every peer's build is shown", ConsoleTest::builds),
-        dynamicTest("another peer leads", ConsoleTest::handLeadershipOver),
-        dynamicTest("a peer is added and removed", ConsoleTest::changeMembers),
-        dynamicTest("who holds up whom is drawn", ConsoleTest::waits),
-        dynamicTest("all people can use every page", ConsoleTest::accessible),
-        dynamicTest("the page goes on when its peer is killed", ConsoleTest::killedPeer));
+        dynamicTest("an operator signs in", this::signIn),
+        dynamicTest("names are text, whatever they hold", this::hostileNames),
+        dynamicTest("a stuck lock among thousands is found and freed", this::freeStuckLock),
+        dynamicTest("a forced release revokes what was shown, once", this::forceByToken),
+        dynamicTest("a session is ended", this::endSession),
+        dynamicTest("a silent client is not said to be alive", this::silentClient),
+        dynamicTest("a cached lock is not said to be in use", this::cachedLock),
+        dynamicTest("jobs are listed, and one is reset", this::jobs),
+        dynamicTest("a kept lock shows its client and its end", this::keptLock),
+        dynamicTest("every holder of a shared lock is explained", this::sharedLock),
+        dynamicTest("a hidden tab misses nothing, and invents no wait", this::hiddenTab),
+        dynamicTest("the history has the command's rows, page by page", this::historyPages),
+        dynamicTest("addresses and Back lead where they say", this::addresses),
+        dynamicTest("a principal with prefixes is never refused", this::prefixes),
+        dynamicTest("every peer's build is shown", this::builds),
+        dynamicTest("another peer leads", this::handLeadershipOver),
+        dynamicTest("a peer is added and removed", this::changeMembers),
+        dynamicTest("who holds up whom is drawn", this::waits),
+        dynamicTest("all people can use every page", this::accessible),
+        dynamicTest("the page goes on when its peer is killed", this::killedPeer));
   }
 
-  @AfterAll
-  static void stopAll() {
-    if (browser != null) {
-      browser.close();
-    }
-    if (client != null) {
-      client.close();
-    }
-    if (cluster != null) {
-      cluster.close();
-    }
-  }
-
-  private static void signIn() throws Exception {
-    Path principals = folder.resolve("principals.json");
-    Files.writeString(
-        principals,
-        """
-        {"principals": [{"name": "jo", "tokenSha256": ["%s"],
-          "permissions": [{"prefix": "", "allow": ["acquire", "read", "admin"]}]}]}
-        """
-            .formatted(hash("S3cr3t")));
-    ClusterPlan plan =
-        ClusterPlan.onFreePorts("console", folder.resolve("data"), 3)
-            .with(List.of("auth.enabled = true", "auth.principals-file = " + principals));
-    cluster = new LocalCluster(plan, List.of("-XX:TieredStopAtLevel=1"));
-    cluster.startAll();
-    browser = Browser.start();
-    cluster.awaitReady(PATIENCE);
-    browser.visit(address(""), WIDTH, HEIGHT);
-    client =
-        HoldfastClient.builder()
-            .endpoints(plan.clientAddresses().toArray(String[]::new))
-            .bearerToken("S3cr3t")
-            .ownerName("settlement on app-1")
-            .requestTimeout(PATIENCE)
-            .listener(new ClientListener() {})
-            .build();
-
-    browser.type("wrong");
-    click("main button");
-    browser.await(text("main") + ".includes('Invalid token')");
-    browser.type("S3cr3t");
-    click("main button");
+  private void signIn() throws Exception {
+    start();
+    submitToken("\u201c" + ADMIN_TOKEN + "\u201d");
+    browser.await(text("main") + ".includes('such as a curly quote')");
+    submitToken("wrong");
+    browser.await(text("main") + ".includes('Invalid token. Check')");
+    submitToken(ADMIN_TOKEN);
     browser.await(text("main h1") + " === 'Locks'");
     assertThat(browser.evaluate("document.cookie + location.href + localStorage.length"))
-        .doesNotContain("S3cr3t")
+        .doesNotContain(ADMIN_TOKEN)
         .endsWith("0");
   }
 
-  private static void cachedLock() throws Exception {
+  private void cachedLock() throws Exception {
     try (Session session = client.newSession()) {
       session.lock("reused").cached().acquire();
       go("#/lock/reused");
@@ -159,7 +115,7 @@ class ConsoleTest {
     }
   }
 
-  private static void jobs() throws Exception {
+  private void jobs() throws Exception {
     JobPeriod nightly = JobPeriod.every("1d", ZoneId.of("Europe/Berlin")).offset("3h");
     JobPeriod longAgo = nightly.at(Instant.parse("2025-03-03T12:00:00Z"));
     client.lock("nightly/backup").oncePer(nightly).runIfFree(lease -> {});
@@ -206,7 +162,7 @@ class ConsoleTest {
     assertThat(client.reads().job("nightly/backup")).isEmpty();
   }
 
-  private static void keptLock() throws Exception {
+  private void keptLock() throws Exception {
     try (Session session = client.newSession()) {
       session.lock("kept").acquire().release(Duration.ofMinutes(30));
     }
@@ -219,27 +175,22 @@ class ConsoleTest {
         text("tbody") + ".match(/by settlement on app-1 .*, ends in (2.|30) min/) !== null");
   }
 
-  private static void builds() throws Exception {
+  private void builds() throws Exception {
     go("#/cluster");
     browser.await(text("tbody") + ".split('" + Version.current() + "').length === 4");
     browser.await(
         text("main") + ".includes('Feature level " + Limits.FEATURE_LEVEL + " is in force')");
+    IntStream.of(390, 761, 900, WIDTH).forEach(this::assertFits);
     browser.screenshot(Path.of("target", "console-cluster.webp"));
   }
 
-  private static void hostileNames() throws Exception {
+  private void hostileNames() throws Exception {
     for (String name : HOSTILE) {
       client.lock(name).owner(name).acquire();
     }
     go("#/locks?order=held");
     browser.await("document.querySelectorAll('tbody tr').length === " + HOSTILE.size());
-    for (int width : new int[] {360, 820, WIDTH, 2560}) {
-      browser.resize(width, HEIGHT);
-      assertThat(browser.evaluate("document.documentElement.scrollWidth <= innerWidth"))
-          .as("width %d", width)
-          .isEqualTo("true");
-    }
-    browser.resize(WIDTH, HEIGHT);
+    IntStream.of(360, 820, 2560, WIDTH).forEach(this::assertFits);
     assertThat(browser.evaluate("document.querySelectorAll('main img, main script').length"))
         .isEqualTo("0");
     assertThat(browser.evaluate("document.title")).isEqualTo("Locks - Holdfast");
@@ -248,7 +199,7 @@ class ConsoleTest {
     browser.await(text("h1") + ".startsWith('<img')");
   }
 
-  private static void freeStuckLock() throws Exception {
+  private void freeStuckLock() throws Exception {
     holder = client.newSession();
     Lease stuck = holder.lock(STUCK).owner("settlement-7").acquire();
     client.lock(STUCK).owner("settlement-8").acquireAsync();
@@ -302,10 +253,10 @@ class ConsoleTest {
     for (ClusterPlan.PeerPlan peer : cluster.plan().peers()) {
       trail.append(Files.readString(peer.logFile()));
     }
-    assertThat(trail).contains("stuck since noon").doesNotContain("S3cr3t");
+    assertThat(trail).contains("stuck since noon").doesNotContain(ADMIN_TOKEN);
   }
 
-  private static void forceByToken() throws Exception {
+  private void forceByToken() throws Exception {
     try (Session session = client.newSession(Duration.ofMinutes(5))) {
       Lease first = session.lock("handed").owner("first").acquire();
       go("#/lock/handed");
@@ -319,22 +270,7 @@ class ConsoleTest {
 
       browser.await(text(".headline") + ".includes('(second)')");
       beginForce("handed");
-      browser.evaluate(
-          """
-          (() => {
-            const real = window.fetch;
-            window.fetch = async (url, options) => {
-              const response = await real(url, options);
-              if (options?.method === 'POST') {
-                window.fetch = real;
-                throw new TypeError('the response was lost');
-              }
-              return response;
-            };
-            return '';
-          })()""");
-      click("dialog .danger");
-      browser.await(text("dialog") + ".includes('The outcome is unknown')");
+      loseResponse();
       click("dialog .danger");
       browser.await(
           text("#news") + ".includes('(second). The next waiter is granted in at most 5 min')");
@@ -342,18 +278,167 @@ class ConsoleTest {
 
       beginForce("handed");
       click("#option");
+      loseResponse();
+      click("#option");
       click("dialog .danger");
+      browser.await(text("dialog") + ".includes('The earlier attempt may have taken effect')");
+      press("Cancel");
       browser.await(text(".headline") + ".startsWith('Free')");
     }
   }
 
-  private static void beginForce(String lock) throws Exception {
+  /** Confirms the dialog. The request takes effect, but the body of its response is lost. */
+  private void loseResponse() {
+    browser.evaluate(
+        """
+        (() => {
+          const real = window.fetch;
+          window.fetch = async (url, options) => {
+            const response = await real(url, options);
+            if (options?.method !== 'POST') return response;
+            window.fetch = real;
+            return new Response('{"resu');
+          };
+        })()""");
+    click("dialog .danger");
+    browser.await(text("dialog") + ".includes('The outcome is unknown')");
+  }
+
+  private void sharedLock() throws Exception {
+    try (Session first = client.newSession();
+        Session second = client.newSession();
+        Session third = client.newSession()) {
+      first.lock("catalog").shared().owner("first").acquire();
+      second.lock("catalog").shared().owner("second").acquire();
+      third.lock("catalog/index").owner("third").acquire();
+      second.lock("catalog/index").acquireAsync();
+      Queues.await(client, "catalog/index", 1);
+      go("#/lock/catalog");
+      browser.await(
+          text(".chain") + ".match(/second.*catalog.index[^]*third.*is not waiting/) !== null");
+      assertThat(browser.evaluate(text("main")).split("expires in", -1)).hasSize(3);
+      press("End session " + second.id() + "...");
+      browser.await(text("dialog") + ".includes('It loses 1 lock: catalog')");
+      press("Cancel");
+    }
+  }
+
+  private void hiddenTab() throws Exception {
+    try (Session other = client.newSession();
+        Session session = client.newSession()) {
+      Lease first = other.lock("deploy").owner("A").acquire();
+      go("#/lock/deploy");
+      browser.await(text("#history") + ".includes('still held')");
+      assertThat(session.lock("deploy").owner("B").tryAcquire(Duration.ofMillis(50))).isEmpty();
+      hide(true);
+      first.release();
+      session.lock("deploy").owner("B").acquire().release();
+      session.lock("deploy").owner("C").acquire();
+      hide(false);
+      browser.await(text("#history") + ".includes('(C)')");
+      assertThat(browser.evaluate(columns("Holds", 0, 4, 6)).lines())
+          .containsExactly(
+              "settlement on app-1 (C)|still held|",
+              "settlement on app-1 (B)|released|",
+              "settlement on app-1 (A)|released|");
+    }
+  }
+
+  private void historyPages() throws Exception {
+    for (int i = 0; i < 30; i++) {
+      client.lock("paged").acquire().release();
+    }
+    go("#/lock/paged");
+    String rows = columns("Holds", 1, 2, 3, 4);
+    browser.await(rows + ".startsWith('30|')");
+    String newest = browser.evaluate(rows);
+    press("Older");
+    browser.await(rows + ".startsWith('5|')");
+    List<String> shown = (newest + "\n" + browser.evaluate(rows)).lines().toList();
+    assertThat(shown).hasSize(30).containsExactlyInAnyOrderElementsOf(rowsOfCommand("paged"));
+    press("Newer");
+    browser.await(rows + ".startsWith('30|')");
+
+    browser.page().fill("#until", "2020-01-01T00:00");
+    press("Show");
+    browser.await(text("#history") + ".includes('No hold is on record in this range')");
+    assertThat(browser.page().url()).endsWith("?until=2020-01-01T00%3A00%3A00Z");
+    String since = shown.get(3).split("\\|", -1)[1].replace(' ', 'T') + "Z";
+    go("#/lock/paged?since=" + since);
+    browser.await(rows + ".startsWith('30|')");
+    assertThat(browser.evaluate(rows).lines())
+        .hasSizeBetween(4, 24)
+        .containsExactlyInAnyOrderElementsOf(rowsOfCommand("paged", "--since", since));
+  }
+
+  /** The token, times and cause of each hold that {@code holdfast history} prints. */
+  private List<String> rowsOfCommand(String... arguments) throws Exception {
+    Path token = Files.writeString(folder.resolve("token"), ADMIN_TOKEN);
+    List<String> line = new ArrayList<>(List.of("history", "--auth-token-file", token.toString()));
+    line.addAll(List.of("-e", address(1).getAuthority()));
+    line.addAll(List.of(arguments));
+    try (RunningCommand command = new RunningCommand(line)) {
+      assertThat(command.awaitExit()).as(command.output()).isZero();
+      return Pattern.compile("(?m)^ *(\\d+) +(\\S+)Z +(\\S+)Z +(\\w+)")
+          .matcher(command.output())
+          .results()
+          .map(row -> String.join("|", row.group(1), row.group(2), row.group(3), row.group(4)))
+          .map(row -> row.replace('T', ' '))
+          .toList();
+    }
+  }
+
+  private void addresses() throws Exception {
+    go("#/lock/" + STUCK);
+    browser.await(text("h1") + " === '" + STUCK + "'");
+    go("#/session/999999");
+    browser.await(text("main") + ".includes('session 999999 is not open')");
+    assertThat(browser.evaluate(text("main"))).doesNotContain("ended");
+    go("#/cluster");
+    click(".skip");
+    assertThat(browser.evaluate("location.hash + ' ' + document.activeElement.id"))
+        .isEqualTo("#/cluster main");
+
+    client.lock(" padded ").acquire();
+    go("#/lock/%20padded%20");
+    press("Force release...");
+    browser.page().goBack();
+    browser.await("document.querySelector('dialog') === null");
+    browser.page().goForward();
+    beginForce(" padded ");
+    click("dialog .danger");
+    browser.await(text("#news") + ".includes('was revoked')");
+
+    Response watch = browser.page().waitForResponse("**/v1/watch*", () -> go("#/locks"));
+    assertThat(watch.status()).isEqualTo(200);
+  }
+
+  private void prefixes() throws Exception {
+    try (Session first = client.newSession();
+        Session second = client.newSession()) {
+      first.lock("billing/run").acquire();
+      first.lock("nightly/export").acquire().release(Duration.ofMinutes(30));
+      second.lock("nightly/export").acquireAsync();
+      Queues.await(client, "nightly/export", 1);
+      signInWith(TEAM_TOKEN);
+      browser.await(columns("Locks", 0) + " === 'nightly/export\\nbilling/run'");
+      assertThat(browser.evaluate("document.querySelector('a[href*=session]')")).isEqualTo("null");
+      go("#/jobs");
+      browser.await(columns("Jobs", 0) + " === 'nightly/invoices\\nnightly/report'");
+      go("#/waits");
+      browser.await(text("main") + ".includes('nightly/export: 1 waiter, kept')");
+    } finally {
+      signInWith(ADMIN_TOKEN);
+    }
+  }
+
+  private void beginForce(String lock) throws Exception {
     press("Force release...");
     browser.page().fill("#reason", "a test");
     browser.page().fill("#typed", lock);
   }
 
-  private static void enqueue(int from, int to) throws InterruptedException {
+  private void enqueue(int from, int to) throws InterruptedException {
     for (int i = from; i < to; i++) {
       client.lock(STUCK).owner("settlement-" + (i + 8)).acquireAsync();
     }
@@ -366,7 +451,7 @@ class ConsoleTest {
         .toArray(String[]::new);
   }
 
-  private static void endSession() throws Exception {
+  private void endSession() throws Exception {
     holder.lock("reports/nightly").acquire();
     go("#/session/" + holder.id());
     browser.await(text("main") + ".includes('reports/nightly')");
@@ -376,22 +461,19 @@ class ConsoleTest {
     browser.evaluate("document.getElementById('typed').focus()");
     browser.type(Long.toString(holder.id()));
     browser.press("Enter");
-    browser.await(text("main") + ".includes('This session has ended')");
+    browser.await(text("main") + ".includes('ended (')");
     assertThat(client.reads().lock("reports/nightly").holders()).allMatch(LockInfo.Holder::kept);
 
     go("#/lock/reports%2Fnightly");
-    browser.await(
-        "/^settlement on app-1[^]*Token 1, from [-\\d :]+UTC until [-\\d :]+UTC: session closed/.test("
-            + text(".holds li")
-            + ")");
+    browser.await(columns("Holds", 1, 4) + " === '1|session closed'");
   }
 
-  private static void silentClient() throws Exception {
+  private void silentClient() throws Exception {
     HttpApi http =
         new HttpApi(
-            List.of(URI.create("http://" + address("").getAuthority())),
+            List.of(URI.create("http://" + address(1).getAuthority())),
             PATIENCE,
-            "S3cr3t",
+            ADMIN_TOKEN,
             Optional.empty());
     ObjectNode opening =
         HttpApi.object().put("ttlMillis", 3_600_000).put("owner", "invoicer on app-2");
@@ -415,7 +497,7 @@ class ConsoleTest {
     browser.await(text("main") + ".includes('last keep-alive')");
   }
 
-  private static void handLeadershipOver() throws Exception {
+  private void handLeadershipOver() throws Exception {
     go("#/cluster");
     browser.await(leader() + " !== ''");
     String before = browser.evaluate(leader());
@@ -433,7 +515,7 @@ class ConsoleTest {
         + ".find((row) => row.cells[1].innerText === 'leader')?.querySelector('.name').innerText ?? '')";
   }
 
-  private static void changeMembers() throws Exception {
+  private void changeMembers() throws Exception {
     press("Add a peer...");
     for (String field : List.of("peer=4", "peerAddress=127.0.0.1:1", "clientAddress=127.0.0.1:2")) {
       browser.evaluate("document.getElementById('" + field.split("=")[0] + "').focus()");
@@ -459,7 +541,7 @@ class ConsoleTest {
   /**
    * A chain of three programs, of which the last has a thread that waits for another of its own.
    */
-  private static void waits() throws Exception {
+  private void waits() throws Exception {
     Session first = client.newSession();
     Session second = client.newSession();
     Session third = client.newSession();
@@ -488,14 +570,16 @@ class ConsoleTest {
                   const lock = (name, holder, waiter) => ({ lock: name, waiting: 1,
                     holders: [{ session: holder, owner: '' }], waiters: [{ session: waiter, owner: '' }] });
                   const [circle] = trees([lock('x', 1, 2), lock('y', 2, 1)]);
-                  return `${circle.hasCircle} ${circle.holdsUp}`;
+                  const wanted = { ...lock('z', 1, 3), holders: [{ session: 1 }, { session: 2 }] };
+                  const [twice] = trees([lock('x', 1, 2), wanted]);
+                  return `${circle.hasCircle} ${circle.holdsUp} ${twice.holdsUp}`;
                 })
                 """))
-        .isEqualTo("true 2");
+        .isEqualTo("true 2 2");
     List.of(first, second, third).forEach(Session::close);
   }
 
-  private static void accessible() throws Exception {
+  private void accessible() throws Exception {
     Path jar = Path.of("target", "accessibility", "axe.jar");
     try (ZipFile zip = new ZipFile(jar.toFile());
         InputStream in = zip.getInputStream(zip.getEntry("axe.min.js"))) {
@@ -536,11 +620,11 @@ class ConsoleTest {
       press("Cancel");
     }
     browser.dark(false);
-    assertThat(browser.complaints().stream().filter(ConsoleTest::isForeign)).isEmpty();
+    assertThat(browser.complaints().stream().filter(this::isForeign)).isEmpty();
   }
 
   /** In the dark only the colours are others. */
-  private static void assertNoViolation(String page, boolean dark) throws Exception {
+  private void assertNoViolation(String page, boolean dark) throws Exception {
     assertThat(
             browser.evaluate(
                 "axe.run("
@@ -552,48 +636,29 @@ class ConsoleTest {
   }
 
   /** All that the page asked for came from its own peer. */
-  private static boolean isForeign(String complaint) {
-    return !complaint.contains(address("").getAuthority());
+  private boolean isForeign(String complaint) {
+    return !complaint.contains(address(1).getAuthority());
   }
 
-  private static void killedPeer() throws Exception {
+  private void killedPeer() throws Exception {
     go("#/cluster");
     browser.await(text("main tbody") + ".includes('peer-1')");
     cluster.peer(1).orElseThrow().kill();
     browser.await(text("main") + ".includes('peer-1 is not responding')");
     go("#/lock/" + STUCK.replace("/", "%2F"));
     browser.await(text(".headline") + ".startsWith('Held by settlement on app-1 (settlement-8)')");
-  }
 
-  private static URI address(String place) {
-    return URI.create("http://" + cluster.plan().clientAddresses().get(0) + "/console" + place);
-  }
-
-  private static void go(String place) throws Exception {
-    browser.evaluate("location.hash = '" + place + "'");
-  }
-
-  private static void click(String selector) throws Exception {
-    browser.await("document.querySelector('" + selector + "') !== null");
-    browser.evaluate("document.querySelector('" + selector + "').click()");
-  }
-
-  /** Presses the first button with these words. */
-  private static void press(String words) throws Exception {
-    String button =
-        "[...document.querySelectorAll('button')].find((each) => each.innerText === '"
-            + words
-            + "')";
-    browser.await(button + " !== undefined");
-    browser.evaluate(button + ".click()");
-  }
-
-  private static String text(String selector) {
-    return "(document.querySelector('" + selector + "')?.innerText ?? '')";
-  }
-
-  private static String hash(String token) throws Exception {
-    return HexFormat.of()
-        .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(UTF_8)));
+    for (int peer : new int[] {2, 3}) {
+      browser.visit(address(peer), WIDTH, HEIGHT);
+      signInWith(TEAM_TOKEN);
+      go("#/cluster");
+      browser.await(text("tbody") + ".includes('leader')");
+      boolean leads = browser.evaluate(leader()).equals("peer-" + peer);
+      browser.await(text(".health") + (leads ? ".includes('peer-1')" : " !== 'Checking peers...'"));
+      assertThat(browser.evaluate(columns("Peers", 2)))
+          .startsWith(leads ? "unresponsive" : "unknown");
+      assertThat(browser.evaluate("document.querySelector('.health.good')")).isEqualTo("null");
+      assertThat(browser.evaluate(text("main")).contains("One more failure")).isEqualTo(leads);
+    }
   }
 }

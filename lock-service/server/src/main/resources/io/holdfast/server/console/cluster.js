@@ -1,4 +1,5 @@
 // The peers: who leads, who is behind, what is wrong and what to do about it.
+import { may } from "./access.js";
 import { follow } from "./live.js";
 import { addMember, memberActions } from "./members.js";
 import { curl, notice, state, table, terminal } from "./parts.js";
@@ -22,11 +23,11 @@ const COLUMNS = [
 const ACTIONS = { title: "Actions" };
 
 /** The cluster as this peer sees it and, for administrators, the members as the leader sees them. */
-export async function look(app) {
+export async function look() {
   const cluster = await ask("GET", "v1/cluster");
   meet(cluster);
   let members = null;
-  if (cluster.leader !== undefined && app.may("admin", "")) {
+  if (cluster.leader !== undefined && may("admin", "")) {
     try {
       members = await ask("GET", "v1/members");
     } catch {
@@ -37,35 +38,36 @@ export async function look(app) {
 }
 
 /** The same with the last hour. */
-async function lookBack(app) {
-  const [seen, recent] = await Promise.all([look(app), ask("GET", "v1/recent")]);
+async function lookBack() {
+  const [seen, recent] = await Promise.all([look(), ask("GET", "v1/recent")]);
   return { ...seen, minutes: recent.minutes };
 }
 
+/**
+ * The peers, each `up`, `down` or neither. Only the leader hears from all, and a new one counts silence from its election.
+ * So a peer is up only if it has responded to this page, leads, or has told the leader how much of the log it has.
+ */
 function rows({ cluster, members }) {
-  if (members !== null) {
-    return members.members.map((row) => ({
-      ...cluster.peers.find((each) => each.peer === row.peer),
-      ...row,
-      down: !row.leader && (row.silentMillis < 0 || row.silentMillis > SILENT_MILLIS),
-      known: true,
-    }));
-  }
-  return cluster.peers.map((row) => ({ ...row, leader: row.role === "leader", down: false, known: row.role !== "unknown" }));
+  const byLeader = members !== null || cluster.leader?.peer === cluster.peer;
+  const peers = members === null ? cluster.peers.map((row) => ({ ...row, leader: row.role === "leader" }))
+    : members.members.map((row) => ({ ...cluster.peers.find((each) => each.peer === row.peer), ...row }));
+  return peers.map((row) => {
+    const down = byLeader && !row.leader && (row.silentMillis < 0 || row.silentMillis > SILENT_MILLIS);
+    const hasLag = byLeader && !down && row.matchIndex > 0;
+    const isSelf = row.peer === cluster.peer;
+    const degraded = isSelf && cluster.degraded !== undefined;
+    return { ...row, down, hasLag, degraded, up: !down && !degraded && (hasLag || row.leader || isSelf) };
+  });
 }
 
-/** Only the leader's list of members says whether the others respond. */
-export function knowsAllPeers(seen) {
-  return seen.members !== null;
-}
-
-/** A new leader cannot tell how far a peer is behind until that has said what it holds. */
-function hasLag(row) {
-  return row.known && !row.down && row.matchIndex > 0;
+/** The worst trouble. Without any, the cluster is good only if every peer is known to be up. */
+export function verdict(seen) {
+  return troubles(seen)[0]
+    ?? (rows(seen).every((row) => row.up) ? { kind: "good", title: "All peers healthy" } : { kind: "", title: "Cluster has a leader" });
 }
 
 /** What is wrong, worst first, each with the next step. */
-export function troubles(seen) {
+function troubles(seen) {
   const { cluster } = seen;
   const peers = rows(seen);
   const voters = peers.filter((row) => row.role !== "learner");
@@ -75,7 +77,7 @@ export function troubles(seen) {
     found.push({
       kind: "bad",
       title: "No leader.",
-      text: `Locks cannot be acquired or released. ${majority} of the ${voters.length} peers must be up and able to reach each other. Start any that are down; if they are running, check their logs and the network between them.`,
+      text: `${cluster.peer} knows no leader, so no lock can be acquired or released through it. ${majority} of the ${voters.length} peers must be up and able to reach each other. Start any that are down; if they are running, check their logs and the network between them.`,
     });
   }
   if (cluster.degraded !== undefined) {
@@ -83,20 +85,22 @@ export function troubles(seen) {
   }
   const down = peers.filter((row) => row.down);
   if (down.length > 0) {
-    const spare = voters.filter((row) => !row.down).length - majority;
+    const spare = voters.filter((row) => row.up).length - majority;
+    const outlook = spare < 0 ? "Fewer than a majority are known to be up."
+      : `The cluster is available. ${spare > 0 ? `It can tolerate the loss of ${some(spare, "more peer")}.` : "One more failure will make it unavailable."}`;
     found.push({
       kind: "warn",
       title: `${down.map((row) => row.peer).join(" and ")} ${down.length === 1 ? "is" : "are"} not responding to the leader.`,
-      text: `The cluster is available. ${spare > 0 ? `It can tolerate the loss of ${some(spare, "more peer")}.` : "One more failure will make it unavailable."} Restart the peer, with an empty data directory if its disk is lost. If its machine is gone, remove it and add a new peer.`,
+      text: `${outlook} Restart the peer, with an empty data directory if its disk is lost. If its machine is gone, remove it and add a new peer.`,
     });
   }
   for (const row of peers.filter((each) => each.linkFailure !== undefined)) {
     found.push({ kind: "warn", title: `${cluster.peer} cannot reach ${row.peer}.`, text: row.linkFailure });
   }
-  for (const row of peers.filter((each) => hasLag(each) && each.lag > BEHIND_ENTRIES)) {
+  for (const row of peers.filter((each) => each.hasLag && each.lag > BEHIND_ENTRIES)) {
     found.push({ kind: "warn", title: `${row.peer} is ${count(row.lag)} entries behind.`, text: "It is catching up. If the lag does not decrease, check its disk and network." });
   }
-  for (const row of peers.filter((each) => each.role === "learner" && hasLag(each) && each.lag <= BEHIND_ENTRIES)) {
+  for (const row of peers.filter((each) => each.role === "learner" && each.hasLag && each.lag <= BEHIND_ENTRIES)) {
     found.push({ kind: "warn", title: `${row.peer} is still a learner.`, text: `It has caught up. Promote it with: holdfast member promote ${row.peer}` });
   }
   const highest = Math.max(...peers.map((row) => row.supportedLevel ?? 0));
@@ -120,7 +124,10 @@ function stateOf(row) {
   if (row.down) {
     return h("span", { class: "sign bad" }, row.silentMillis < 0 ? "never reached" : `unresponsive for ${span(row.silentMillis)}`);
   }
-  return row.known ? h("span", { class: "sign good" }, "up") : h("span", { class: "quiet" }, "unknown to this peer");
+  if (row.degraded) {
+    return h("span", { class: "sign bad" }, "degraded");
+  }
+  return row.up ? h("span", { class: "sign good" }, "up") : h("span", { class: "sign" }, "unknown");
 }
 
 const SERIES = [
@@ -140,13 +147,13 @@ function plot(minutes, { title, of, text }) {
   const values = minutes.map(of);
   const most = Math.max(...values);
   const last = text(values.at(-1));
-  return h("figure", { key: title }, h("figcaption", null, h("span", null, title), h("strong", null, last), h("span", { class: "quiet" }, `peak ${text(most)}`)),
+  return h("figure", { key: title }, h("figcaption", null, h("span", null, title), h("strong", null, last), most === 0 ? null : h("span", { class: "quiet" }, `peak ${text(most)}`)),
     h("div", { class: "bars", role: "img", "aria-label": `${title}: ${last} in the last minute, peak ${text(most)} in ${some(minutes.length, "minute")}` },
       values.reverse().map((value) => h("i", { style: { "--part": `${most === 0 ? 0 : (100 * value) / most}%` } }))));
 }
 
 export function open(app) {
-  const shown = follow(app, () => lookBack(app));
+  const shown = follow(app, lookBack);
 
   function peers(seen) {
     return h("div", { class: "card flush", key: "peers" },
@@ -154,7 +161,7 @@ export function open(app) {
         key: row.peer,
         cells: [
           h("div", { class: "inline" }, name(row.peer), row.peer === seen.cluster.peer ? h("span", { class: "quiet" }, "serves this page") : null),
-          row.leader ? h("strong", null, "leader") : row.role, stateOf(row), hasLag(row) ? count(row.lag) : "",
+          row.leader ? h("strong", null, "leader") : row.role, stateOf(row), row.hasLag ? count(row.lag) : "",
           row.roundTripMicros === undefined ? "" : millis(row.roundTripMicros), row.clientAddress ?? "",
           buildOf(row), row.supportedLevel === undefined ? h("span", { class: "quiet" }, "unknown") : String(row.supportedLevel),
           ...seen.members === null ? [] : [memberActions(app, row, shown.refresh)],
@@ -165,7 +172,8 @@ export function open(app) {
   function view(seen) {
     const found = troubles(seen);
     return [
-      found.length === 0 ? h("p", { class: "headline" }, knowsAllPeers(seen) ? "All peers are healthy. " : "", `The leader is ${seen.cluster.leader.peer}.`)
+      found.length === 0 && !shown.outdated ? h("p", { class: "headline" }, `The leader is ${seen.cluster.leader.peer}. `,
+        verdict(seen).kind === "good" ? "All peers are healthy." : "Only the leader can tell whether the others respond.")
         : found.map((each) => notice(each.kind, each.title, h("p", null, each.text))),
       peers(seen),
       seen.members === null ? null : h("p", null, h("button", { onclick: () => addMember(app, shown.refresh) }, "Add a peer...")),

@@ -18,6 +18,8 @@ export function confirm(app, plan) {
   let complaint = null;
   let busy = false;
   let checked = false;
+  /** Whether an attempt has had an unknown outcome. A later refusal says nothing about that attempt. */
+  let uncertain = false;
 
   async function submit(event) {
     event.preventDefault();
@@ -37,13 +39,16 @@ export function confirm(app, plan) {
       app.say("good", ...done);
     } catch (problem) {
       busy = false;
-      complaint = {
-        at: "",
-        text: problem.definite === false
-          ? `The outcome is unknown: ${problem.message}. It is safe to retry.`
-          : `Nothing was changed: ${problem.message}.`,
-      };
-      show();
+      const text = problem.definite === false ? `The outcome is unknown: ${problem.message}. It is safe to retry.`
+        : uncertain ? `The earlier attempt may have taken effect. This one changed nothing: ${problem.message}.`
+          : `Nothing was changed: ${problem.message}.`;
+      uncertain ||= problem.definite === false;
+      complaint = { at: "", text };
+      if (dialog.open) {
+        show();
+      } else {
+        app.say("bad", text);
+      }
     }
   }
 

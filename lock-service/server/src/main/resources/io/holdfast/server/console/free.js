@@ -1,6 +1,6 @@
 // The two things an operator can do to a stuck lock. Both say first what will happen, and to whom.
 import { confirm } from "./dialog.js";
-import { who } from "./parts.js";
+import { andOthers, isCut, who } from "./parts.js";
 import { ask, lockPath, path, requestId } from "./peer.js";
 import { forAtLeast, name, some, span } from "./words.js";
 
@@ -53,20 +53,19 @@ function revoker(known) {
   };
 }
 
-const andOthers = (holders) => (holders.length > 1 ? ` and ${some(holders.length - 1, "other")}` : "");
-
 /** Takes the lock from its holders. */
 export function askToFree(app, known, then) {
-  const [holder] = known.holders;
+  const losing = known.holders.filter((each) => !each.revoked);
   const [next] = known.waiters;
   const mayWork = known.holders.some((each) => !each.kept || each.revoked);
   const revoke = revoker(known);
   confirm(app, {
     title: ["Force-release ", name(known.lock), "?"],
     consequences: [
-      holder.revoked && known.holders.length === 1 ? ["It is already revoked from ", who(holder), "."]
-        : [who(holder), andOthers(known.holders), known.holders.length > 1 ? " lose" : " loses",
-          ` the lock immediately${forAtLeast(holder.heldMillis, ", after holding it")}.`],
+      losing.length === 0 ? ["It is already revoked from ", who(known.holders[0]), andOthers(known.holders), "."]
+        : [who(losing[0]), andOthers(losing), losing.length > 1 ? " lose the lock immediately."
+          : ` loses the lock immediately${forAtLeast(losing[0].heldMillis, ", after holding it")}.`],
+      isCut(known) ? `Only the first ${known.holders.length} holders are listed. Any others keep the lock.` : null,
       mayWork ? `The lock is free ${WAITS}.` : null,
       next === undefined ? "There are no waiters."
         : [who(next), ` is next in the queue${forAtLeast(next.waitedMillis, " and has waited")}.`],

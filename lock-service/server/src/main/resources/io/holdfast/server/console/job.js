@@ -1,4 +1,5 @@
 // One job: its schedule, its recent periods, and who is running it or standing by.
+import { may } from "./access.js";
 import { confirm } from "./dialog.js";
 import { follow } from "./live.js";
 import { heldFor, holderOf, link, lockLink, state, table, terminal, who } from "./parts.js";
@@ -11,7 +12,7 @@ const COLUMNS = [
   { title: "Period" },
   { title: "Outcome" },
   { title: "Attempts", kind: "number" },
-  { title: "Duration" },
+  { title: "Duration", kind: "duration" },
   { title: "Exit code", kind: "number" },
 ];
 const SIGNS = { succeeded: "sign good", failed: "sign bad", lost: "sign bad" };
@@ -89,7 +90,7 @@ export function open(app, lock) {
     if (job?.lock !== lock) {
       return h("div", { class: "empty" }, h("p", null, "This lock has no record of periods."));
     }
-    const mayReset = app.may("admin", lock) && job.lastAttempt.outcome !== "running";
+    const mayReset = may("admin", lock) && job.lastAttempt.outcome !== "running";
     return h("div", { class: "columns job" },
       h("div", null, h("div", { class: "card" }, facts(job), mayReset ? h("button", { onclick: () => askToReset(app, job, shown.refresh) }, "Reset...") : null)),
       h("div", null, history(job)));

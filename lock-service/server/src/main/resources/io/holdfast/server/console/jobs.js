@@ -1,4 +1,5 @@
 // The jobs that run once per period, a line each, with those in trouble first.
+import { scopes } from "./access.js";
 import { follow } from "./live.js";
 import { curl, link, notice, readable, state, table, terminal } from "./parts.js";
 import { path } from "./peer.js";
@@ -18,40 +19,65 @@ const COLUMNS = [
   { title: "Recent periods", kind: "recent" },
 ];
 
-/** One request looks at a bounded number of jobs, so this continues until the page is full. */
-async function list(query) {
-  const jobs = [];
-  let page = { after: query.after };
-  do {
-    page = await readJobs({ ...query, after: page.after, max: ROWS - jobs.length });
-    jobs.push(...page.jobs);
-  } while (page.after !== undefined && jobs.length < ROWS);
-  return { ...page, jobs };
+const troubled = (counts) => TROUBLE.reduce((total, each) => total + (counts[each] ?? 0), 0);
+
+/** Adds the wanted jobs to the list, by name, until it has more than a page. One request looks at a bounded number of jobs. */
+async function fill(list, query, isWanted) {
+  for (const prefix of scopes(query.prefix)) {
+    let { after } = query;
+    while (after !== undefined && list.jobs.length <= ROWS) {
+      const page = await readJobs({ ...query, prefix, after, max: ROWS + 1 });
+      list.jobs.push(...page.jobs.filter(isWanted));
+      list.now = page.now;
+      list.old ||= page.old;
+      list.unfiltered ||= page.unfiltered;
+      after = page.after;
+    }
+  }
 }
 
-/** Counts all jobs by state, and keeps the first of those in trouble. */
-async function survey(query) {
+/** Counts all jobs by state. */
+async function survey({ prefix: within, search }) {
   const counts = {};
-  const trouble = [];
-  let page = {};
-  do {
-    page = await readJobs({ ...query, state: "trouble", counts: true, after: page.countAfter, max: Math.max(1, ROWS - trouble.length) });
-    trouble.push(...page.jobs.filter((job) => job.trouble).slice(0, ROWS - trouble.length));
-    Object.entries(page.counts ?? {}).forEach(([each, number]) => { counts[each] = (counts[each] ?? 0) + number; });
-  } while (page.countAfter !== undefined);
-  return { counts, trouble };
+  for (const prefix of scopes(within)) {
+    let page = {};
+    do {
+      page = await readJobs({ prefix, search, state: "trouble", counts: true, after: page.countAfter, max: 1 });
+      Object.entries(page.counts ?? {}).forEach(([each, number]) => { counts[each] = (counts[each] ?? 0) + number; });
+    } while (page.countAfter !== undefined);
+  }
+  return counts;
+}
+
+/**
+ * One page, and where the `next` begins. The list of all jobs has two parts, each by name: those in trouble, then the
+ * others. `others` says that `after` is a position in the second part.
+ */
+async function load({ others, ...query }) {
+  const list = { jobs: [], counts: await survey(query) };
+  if (query.state !== "all") {
+    await fill(list, query, () => true);
+  } else {
+    if (!others && troubled(list.counts) > 0) {
+      await fill(list, { ...query, state: "trouble" }, () => true);
+    }
+    await fill(list, { ...query, after: others ? query.after : "" }, (job) => !job.trouble);
+  }
+  const jobs = list.jobs.slice(0, ROWS);
+  const next = list.jobs.length > ROWS ? { after: jobs.at(-1).lock, others: jobs.at(-1).trouble ? "" : "true" } : undefined;
+  const rank = (job) => (job.trouble ? TROUBLE.indexOf(job.state) : TROUBLE.length);
+  return { ...list, next, jobs: jobs.sort((one, other) => rank(one) - rank(other)) };
 }
 
 function summary({ counts, unfiltered }) {
   if (unfiltered) {
     return notice("warn", "The leader runs an older version.", h("p", null, "States, search and filters need an upgraded leader."));
   }
-  const sum = (states) => states.reduce((total, each) => total + (counts[each] ?? 0), 0);
-  const all = sum(Object.keys(counts));
+  const all = Object.values(counts).reduce((total, each) => total + each, 0);
   const kinds = TROUBLE.filter((each) => counts[each] > 0).map((each) => `${count(counts[each])} ${each}`);
   return all === 0 ? null : h("div", { id: "summary", key: "summary" }, kinds.length === 0
     ? notice("good", `${some(all, "job")}, none in trouble.`)
-    : notice("bad", `${count(sum(TROUBLE))} of ${some(all, "job")} in trouble: ${kinds.join(", ")}.`));
+    : notice("bad", `${count(troubled(counts))} of ${some(all, "job")} in trouble: ${kinds.join(", ")}.`));
 }
 
 function rows({ jobs, now }) {
@@ -80,12 +106,7 @@ export function open(app, unused, query) {
   let typed = search;
   let typing = 0;
 
-  const shown = follow(app, async () => {
-    const [page, { counts, trouble }] = await Promise.all([list({ prefix, search, after, state: filter }), survey({ prefix, search })]);
-    const jobs = new Map([...filter === "all" && after === "" ? trouble : [], ...page.jobs].map((job) => [job.lock, job]));
-    const rank = (job) => (job.trouble ? TROUBLE.indexOf(job.state) : TROUBLE.length);
-    return { ...page, counts, jobs: [...jobs.values()].sort((one, other) => rank(one) - rank(other)) };
-  });
+  const shown = follow(app, () => load({ prefix, search, after, state: filter, others: query.has("others") }));
 
   function type(event) {
     clearTimeout(typing);
@@ -110,11 +131,12 @@ export function open(app, unused, query) {
           h("a", { href: address({ state: key }), "aria-current": key === filter ? "true" : null }, title)))),
       prefix === "" ? null : h("p", { key: "prefix" }, "Only jobs with the prefix ", name(prefix), ". ", h("a", { href: address({ prefix: "" }) }, "Clear")),
       state(shown),
-      shown.problem?.status === 403 ? readable(app, "jobs") : null,
+      readable(),
       shown.data === null ? null : [summary(shown.data), shown.data.jobs.length === 0 ? nothing() : [legend(), rows(shown.data)]],
-      shown.data?.after === undefined ? null : h("p", null, h("a", { href: address({ after: shown.data.after }) }, "Next page")),
-      terminal(`holdfast jobs${prefix === "" ? "" : ` ${shell(prefix)}`} --state ${shell(filter)}${search === "" ? "" : ` --search ${shell(search)}`}`,
-        curl(path("v1/jobs", { prefix, state: filter, search }))),
+      shown.data?.next === undefined ? null : h("p", null, h("a", { href: address(shown.data.next) }, "Next page")),
+      terminal(...scopes(prefix).flatMap((each) => [
+        `holdfast jobs${each === "" ? "" : ` ${shell(each)}`} --state ${shell(filter)}${search === "" ? "" : ` --search ${shell(search)}`}`,
+        curl(path("v1/jobs", { prefix: each, state: filter, search }))])),
     ],
     close: () => { clearTimeout(typing); shown.stop(); },
   };

@@ -1,31 +1,44 @@
-// Keeps what a page shows up to date: at once when the watch reports a change, and otherwise every few seconds.
-import { events } from "./peer.js";
+// Keeps what a page shows up to date. A page shows only what it has read: a message of the watch, whether an event, the
+// start of the stream or a reset, only causes another read. So a gap in the stream cannot make a page wrong.
+import { watch } from "./peer.js";
 
 const EVERY_MILLIS = 5_000;
+const REFUSED_MILLIS = 20_000;
 const APART_MILLIS = 1_000;
 const AGAIN_MILLIS = 3_000;
+
+/** Older data is outdated even if no read has failed, as after a hidden tab or while a peer hangs. */
+const CURRENT_MILLIS = 10_000;
 
 /** With more events a second than this, reading again and again is cheaper than following. */
 const EVENTS_PER_SECOND_MAX = 300;
 
-const isRefusal = (problem) => problem?.status >= 400 && problem.status < 500;
-
 /**
  * Loads data now and whenever it may have changed, never twice at a time, and draws the page after it. Rests while
- * the page is hidden: a browser has few connections to one peer, and each watch takes one. Gives up when the peer
- * refuses for good.
+ * the page is hidden: a browser has few connections to one peer, and each watch takes one. When the peer refuses the
+ * request, it drops the data and asks less often.
  *
  * @param load is given the former data
- * @param watch the query of the watch; null to ask every few seconds only
- * @param onEvent gets each event of the watch
- * @return the newest `data`, the `problem` of the last try, the time `at` which the data came, `refresh` and `stop`
+ * @param watched what to `watch`; null to ask every few seconds only
+ * @return the newest `data`, the `problem` of the last try, the time `at` which its read began, whether it is `outdated`,
+ *     `refresh` and `stop`
  */
-export function follow(app, load, watch = null, onEvent = () => {}) {
-  const shown = { data: null, problem: null, at: null, refresh, stop };
+export function follow(app, load, watched = null) {
+  const shown = {
+    data: null,
+    problem: null,
+    at: null,
+    get outdated() {
+      return this.data !== null && (this.problem !== null || Date.now() - this.at >= CURRENT_MILLIS);
+    },
+    refresh,
+    stop,
+  };
   let stopped = false;
   let busy = false;
   let again = false;
   let timer = 0;
+  let ageing = 0;
   let beganMillis = 0;
   let stream = null;
   let second = 0;
@@ -40,54 +53,60 @@ export function follow(app, load, watch = null, onEvent = () => {}) {
     busy = true;
     again = false;
     beganMillis = performance.now();
+    const began = new Date();
     try {
       shown.data = await load(shown.data);
       shown.problem = null;
-      shown.at = new Date();
+      shown.at = began;
+      clearTimeout(ageing);
+      ageing = setTimeout(app.update, CURRENT_MILLIS + APART_MILLIS - (Date.now() - began));
     } catch (problem) {
       shown.problem = problem;
+      shown.data = problem.refused ? null : shown.data;
     }
     busy = false;
-    if (!stopped) {
+    if (stopped) {
+      return;
+    }
+    if (shown.problem?.status === 401) {
+      app.signOut(shown.problem);
+    } else {
       app.update();
-      schedule(again ? APART_MILLIS : EVERY_MILLIS);
+      schedule(again ? APART_MILLIS : shown.problem?.refused ? REFUSED_MILLIS : EVERY_MILLIS);
     }
   }
 
   function schedule(millis) {
     clearTimeout(timer);
-    if (!document.hidden && !isRefusal(shown.problem)) {
+    if (!stopped && !document.hidden) {
       timer = setTimeout(refresh, Math.max(0, beganMillis + millis - performance.now()));
     }
   }
 
-  function take(event) {
+  function changed() {
     const now = Math.floor(performance.now() / 1_000);
     eventsOfSecond = now === second ? eventsOfSecond + 1 : 1;
     second = now;
     if (eventsOfSecond > EVENTS_PER_SECOND_MAX) {
       stream?.abort();
-    } else if (event.event !== undefined) {
-      onEvent(event);
-      if (busy) {
-        again = true;
-      } else {
-        schedule(APART_MILLIS);
-      }
+    } else if (busy) {
+      again = true;
+    } else {
+      schedule(APART_MILLIS);
     }
   }
 
   async function listen() {
-    if (watch === null || stream !== null || document.hidden || stopped) {
+    if (watched === null || stream !== null || document.hidden || stopped) {
       return;
     }
     const own = new AbortController();
     stream = own;
     let refused = false;
     try {
-      await events(watch, own.signal, take);
+      await watch(watched, own.signal, changed);
     } catch (problem) {
-      refused = isRefusal(problem);
+      refused = problem.refused;
     }
     if (stream === own) {
       stream = null;
@@ -108,6 +127,7 @@ export function follow(app, load, watch = null, onEvent = () => {}) {
     if (document.hidden) {
       hush();
     } else {
+      app.update();
       refresh();
       listen();
     }

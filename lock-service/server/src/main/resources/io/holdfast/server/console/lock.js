@@ -1,114 +1,63 @@
 // One lock: who holds it, who waits, why it does not get on, and how to free it.
+import { may } from "./access.js";
+import { blockers, why } from "./blockers.js";
 import { askToEnd, askToFree } from "./free.js";
 import { follow } from "./live.js";
-import { circle, curl, heldFor, link, liveness, lockLink, sessionLink, state, table, terminal, waitedFor, who } from "./parts.js";
+import { andOthers, curl, heldFor, isCut, link, liveness, sessionLink, state, table, terminal, waitedFor, who } from "./parts.js";
 import { past } from "./past.js";
-import { ask, lockPath, read } from "./peer.js";
+import { lockPath, read } from "./peer.js";
 import { h } from "./view.js";
 import { count, forAtLeast, name, shell, some, span } from "./words.js";
 
-const LINKS_MAX = 12;
-const EVENTS_KEPT = 200;
-const EVENTS_SHOWN = 20;
 const HOLDERS_SHOWN = 10;
 const EXPLAINED_MILLIS = 4_000;
 const QUEUE = [
   { title: "Position", kind: "number" },
   { title: "Client", kind: "main" },
-  { title: "Waiting (at least)" },
+  { title: "Waiting (at least)", kind: "duration" },
   { title: "Session" },
 ];
+const FURTHER_HOLDERS = [{ title: "Client", kind: "main" }, { title: "Held (at least)", kind: "duration" }, { title: "Session" }];
 
-/**
- * Follows who waits for whom from a holder on: what its session waits for, who holds that, what that one waits for.
- * Ends with one that waits for nothing, or where the circle closes.
- */
-async function chainFrom(lock, holder) {
-  const links = [];
-  const seen = new Set();
-  let held = lock;
-  let next = holder;
-  while (next !== undefined && !seen.has(next.session) && links.length < LINKS_MAX) {
-    seen.add(next.session);
-    const session = await ask("GET", `v1/sessions/${next.session}`);
-    // Other threads of the same program may wait for what it holds. That holds up no other program.
-    const wait = session.waits.find((each) => each.lock !== held && !session.holds.some((hold) => hold.lock === each.lock));
-    links.push({ holder: next, session, wait });
-    held = wait?.lock;
-    next = wait === undefined ? undefined : (await read(lockPath(wait.lock))).holders[0];
+function headline(known) {
+  const queue = known.waiting === 0 ? "No waiters."
+    : `${some(known.waiting, "waiter")}${forAtLeast(known.waiters[0].waitedMillis, known.waiting === 1 ? "," : ", the first")}.`;
+  if (known.holders.length === 0) {
+    return known.token === 0 && known.waiting === 0 ? "Free. The cluster remembers no grant of this name." : ["Free. ", queue];
   }
-  return { links, circle: next !== undefined && seen.has(next.session), more: links.length === LINKS_MAX };
+  const active = known.holders.filter((holder) => !holder.kept);
+  if (active.length > 0) {
+    return [active.every((holder) => holder.cached) ? "Cached by " : "Held by ", who(active[0]), forAtLeast(active[0].heldMillis),
+      active.length > 1 ? `, and by ${isCut(known) ? "at least " : ""}${some(active.length - 1, "other")}. ` : ". ", queue];
+  }
+  const revoked = known.holders.filter((holder) => holder.revoked);
+  // Not a number unless the peer knows every one.
+  const left = Math.max(...known.holders.map((holder) => holder.keptMillisLeft));
+  return revoked.length > 0
+    ? ["Revoked from ", who(revoked[0]), andOthers(revoked), ", whose work may still run. ", left > 0 ? `Free in at most ${span(left)}. ` : "", queue]
+    : ["Released by ", who(known.holders[0]), andOthers(known.holders), ` and kept locked for ${left > 0 ? `another ${span(left)}` : "the time that it requested"}. `, queue];
 }
 
-export function open(app, lock) {
-  let chain = null;
-  let explained = { token: undefined, at: -EXPLAINED_MILLIS };
-  let happened = null;
-  let firstTime;
-  // Waiters' events, and all of an older peer, name no client, so the names are remembered from the holders and waiters seen.
-  let clients = new Map();
+export function open(app, lock, query) {
+  const history = past(lock, query, () => shown.refresh());
+  const shown = follow(app, load, ["lock", lock]);
 
-  async function load() {
+  async function load(former) {
     const known = await read(lockPath(lock));
-    happened ??= await remembered();
-    const mentioned = new Set(happened.map((event) => event.session));
-    clients = new Map([...[...clients].filter(([session]) => mentioned.has(session)),
-      ...[...known.holders, ...known.waiters].map((user) => [user.session, user.client])]);
-    await explain(known.holders[0]);
-    return known;
+    const [holds, explained] = await Promise.all([history.load(), explain(known, former?.explained)]);
+    return { ...known, holds, explained };
   }
 
-  /** What the peer saw before this page was opened. */
-  async function remembered() {
-    try {
-      const recent = await ask("GET", lockPath(lock).replace("locks", "recent"));
-      firstTime = recent.firstTime;
-      return recent.events.map((event) => ({ ...event, at: Date.now() - event.agoMillis }));
-    } catch {
-      return [];
-    }
+  /** Costs a few requests, so a lock is not explained again at each change of its queue. */
+  async function explain(known, former) {
+    const holders = may("admin", "") && !known.old ? known.holders.slice(0, HOLDERS_SHOWN) : [];
+    const key = holders.map((holder) => `${holder.token} ${holder.kept}`).join();
+    return key === former?.key && Date.now() - former.at < EXPLAINED_MILLIS ? former
+      : { key, at: Date.now(), trees: await blockers(lock, holders) };
   }
 
-  /** Costs a few questions, so a busy lock is not explained at each of its changes. */
-  async function explain(holder) {
-    if (holder?.token === explained.token && performance.now() - explained.at < EXPLAINED_MILLIS) {
-      return;
-    }
-    explained = { token: holder?.token, at: performance.now() };
-    try {
-      chain = holder === undefined || holder.kept || !app.may("admin", "") ? null : await chainFrom(lock, holder);
-    } catch {
-      chain = null;
-    }
-  }
-
-  function note(event) {
-    if (event.event === "lock" && happened !== null && !happened.some((known) => known.index === event.index && known.type === event.type && known.token === event.token)) {
-      happened = [{ at: Date.now(), ...event }, ...happened].slice(0, EVENTS_KEPT);
-    }
-  }
-
-  const shown = follow(app, load, { lock }, note);
-
-  function headline(known) {
-    const [holder] = known.holders;
-    const queue = known.waiting === 0 ? "No waiters."
-      : `${some(known.waiting, "waiter")}${forAtLeast(known.waiters[0].waitedMillis, known.waiting === 1 ? "," : ", the first")}.`;
-    if (holder === undefined) {
-      return ["Free. ", queue];
-    }
-    const others = known.holders.length > 1 ? ` and ${some(known.holders.length - 1, "other")}` : "";
-    if (holder.revoked) {
-      return ["Revoked from ", who(holder), others, `, whose work may still run. Free in at most ${span(holder.keptMillisLeft ?? 0)}. `, queue];
-    }
-    return holder.kept
-      ? ["Released by ", who(holder), ` and kept locked for ${holder.keptMillisLeft > 0 ? `another ${span(holder.keptMillisLeft)}` : "the time that it requested"}. `, queue]
-      : [holder.cached ? "Cached by " : "Held by ", who(holder), others, `${forAtLeast(holder.heldMillis)}. `, queue];
-  }
-
-  function holderCard(known, holder, first) {
-    const session = first ? chain?.links[0]?.session ?? null : null;
-    const elsewhere = (session?.holding ?? 1) - 1;
+  function holderCard(known, holder, place) {
+    const session = known.explained.trees[place]?.session;
     const fact = (title, ...content) => h("div", { key: title }, h("dt", null, title), h("dd", null, content));
     return h("section", { class: "card holder", key: `holder ${holder.token}` },
       h("h2", null, holder.revoked ? "Revoked from " : holder.kept ? "Kept after release by " : holder.cached ? "Cached by " : "Holder: ", who(holder)),
@@ -117,50 +66,44 @@ export function open(app, lock) {
       h("dl", null,
         fact("Held (at least)", heldFor(holder)),
         fact("Session", sessionLink(holder.session), session?.principal ? [", principal ", name(session.principal)] : null),
-        session === null ? null : fact("Liveness", liveness(session)),
+        session === undefined ? null : fact("Liveness", liveness(session)),
         fact("Owner", name(holder.owner)),
-        fact("Fencing token", count(holder.token)),
+        fact("Fencing token", String(holder.token)),
         holder.mode === "exclusive" ? null
           : fact("Mode", holder.mode === "shared" ? "shared" : `${some(holder.permits, "permit")} of ${count(known.limit ?? holder.permits)}`)),
-      first ? actions(known, holder, elsewhere) : null);
+      h("div", { class: "actions" }, known.holders.length === 1 ? force(known) : null, end(holder, session)));
   }
 
-  const command = (word) => `holdfast ${word} ${lock.startsWith("-") ? "-- " : ""}${shell(lock)}`;
-
-  function actions(known, holder, elsewhere) {
-    if (!app.may("admin", lock)) {
-      return h("p", { class: "quiet" }, "Force-releasing this lock requires the admin permission, which your principal lacks.");
+  function force(known) {
+    if (!may("admin", lock)) {
+      return h("div", null, h("p", { class: "quiet" }, "Force-releasing this lock requires the admin permission, which your principal lacks."));
     }
-    return h("div", { class: "actions" },
-      h("div", null, h("button", { class: "danger", onclick: () => askToFree(app, known, shown.refresh) }, "Force release..."),
-        h("p", { class: "quiet" }, known.holders.length > 1 ? "Revokes this lock from all holders." : "Revokes only this lock. The holder keeps its other locks.")),
-      app.may("admin", "") && !holder.kept ? h("div", null,
-        h("button", { onclick: () => askToEnd(app, holder.session, shown.refresh) }, `End session ${holder.session}...`),
-        h("p", { class: "quiet" }, "Use this if the client is dead. ",
-          elsewhere > 0 ? `Also releases ${some(elsewhere, "other lock")}.` : "It holds no other locks.")) : null);
+    return h("div", null, h("button", { class: "danger", onclick: () => askToFree(app, known, shown.refresh) }, "Force release..."),
+      h("p", { class: "quiet" }, known.holders.length > 1 ? "Revokes this lock from all holders on this page." : "Revokes only this lock. The holder keeps its other locks."));
   }
 
-  function why() {
-    if (chain === null || chain.links[0]?.wait === undefined) {
-      return null;
-    }
-    const last = chain.links.at(-1);
-    return h("section", { class: "card", key: "why" }, h("h2", null, "What is blocking the holder"),
-      chain.circle ? circle()
-        : h("p", null, "The holder is waiting for another lock. Start with ", who(last.holder), ", at the end of the chain."),
-      h("ol", { class: "chain" }, chain.links.map(({ holder, wait }) => h("li", { key: holder.session },
-        who(holder), ", ", sessionLink(holder.session), ", ",
-        wait === undefined ? "is not waiting" : ["has been waiting for ", lockLink(wait.lock), `${forAtLeast(wait.waiter.waitedMillis)}. That lock is held by:`]))),
-      chain.more && !chain.circle ? h("p", { class: "quiet" }, "The chain continues.") : null,
-      h("p", null, h("a", { href: link("waits", "", { lock }) }, "Show the wait graph")));
+  function end(holder, session) {
+    return !may("admin", "") || holder.kept ? null : h("div", null,
+      h("button", { onclick: () => askToEnd(app, holder.session, shown.refresh) }, `End session ${holder.session}...`),
+      h("p", { class: "quiet" }, "Use this if the client is dead. ",
+        session === undefined ? "" : session.holding > 1 ? `Also releases ${some(session.holding - 1, "other lock")}.` : "It holds no other locks."));
   }
 
   function holders(known) {
-    const shown = known.holders.slice(0, HOLDERS_SHOWN);
-    const more = known.holders.length - shown.length;
-    return [shown.map((holder, place) => holderCard(known, holder, place === 0)),
-      more > 0 ? h("p", { class: "quiet" }, `${some(more, "more holder")}.`) : null];
+    const further = known.holders.slice(HOLDERS_SHOWN);
+    return [
+      known.holders.length > 1 ? h("div", { class: "card", key: "force" }, force(known)) : null,
+      known.holders.slice(0, HOLDERS_SHOWN).map((holder, place) => holderCard(known, holder, place)),
+      further.length === 0 ? null : h("section", { class: "card flush", key: "further" },
+        h("h2", null, `${isCut(known) ? "At least " : ""}${some(further.length, "more holder")}`),
+        table("More holders", FURTHER_HOLDERS, further.map((holder) => ({
+          key: holder.token,
+          cells: [h("span", null, who(holder), holder.revoked ? ", revoked" : holder.kept ? ", kept" : ""), heldFor(holder), sessionLink(holder.session)],
+        })))),
+    ];
   }
+
+  const command = (words) => `holdfast ${words} ${lock.startsWith("-") ? "-- " : ""}${shell(lock)}`;
 
   function value(known) {
     return known.value === undefined ? null : h("section", { class: "card", key: "value" },
@@ -177,10 +120,6 @@ export function open(app, lock) {
       known.waiting > known.waiters.length ? h("p", { class: "quiet" }, `Showing the first ${count(known.waiters.length)}.`) : null);
   }
 
-  function history() {
-    return past((happened ?? []).map((event) => ({ client: clients.get(event.session), ...event })), shown.data.holders, firstTime, EVENTS_SHOWN);
-  }
-
   return {
     title: lock,
     view: () => [
@@ -189,12 +128,12 @@ export function open(app, lock) {
       state(shown),
       shown.data === null ? (shown.problem === null ? h("p", { class: "waiting" }, "Loading...") : null) : [
         h("p", { class: "headline" }, headline(shown.data)),
-        why(),
-        shown.data.holders.length + shown.data.waiting === 0 ? history() : h("div", { class: "columns", key: "columns" },
-          h("div", null, holders(shown.data), value(shown.data), shown.data.waiting === 0 ? null : history()),
-          h("div", null, queue(shown.data) ?? history())),
+        why(lock, shown.data.explained.trees),
+        h("div", { class: "columns", key: "columns" },
+          h("div", null, holders(shown.data), value(shown.data)), h("div", null, queue(shown.data))),
+        history.view(shown.data, shown.data.holds),
       ],
-      terminal(command("locks"), command("history"), curl(lockPath(lock)), command("force-release")),
+      terminal(command("locks"), command(`history${history.options()}`), curl(lockPath(lock)), command("force-release")),
     ],
     close: shown.stop,
   };

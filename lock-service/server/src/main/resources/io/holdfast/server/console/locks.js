@@ -1,8 +1,9 @@
 // The list of locks: find one by a part of its name, the busiest first.
+import { scopes } from "./access.js";
 import { follow } from "./live.js";
 import { curl, heldFor, holderOf, link, lockLink, readable, state, table, terminal, waitedFor } from "./parts.js";
-import { path, read } from "./peer.js";
-import { matching } from "./search.js";
+import { path } from "./peer.js";
+import { first, matching } from "./search.js";
 import { h } from "./view.js";
 import { clock, count, name, shell, some } from "./words.js";
 
@@ -13,16 +14,16 @@ const ORDERS = { busy: "Most waiters", held: "Longest held", name: "Name" };
 const COLUMNS = [
   { title: "Lock", kind: "main" },
   { title: "Held by" },
-  { title: "Held (at least)" },
+  { title: "Held (at least)", kind: "duration" },
   { title: "Waiters", kind: "number" },
-  { title: "Longest wait" },
+  { title: "Longest wait (at least)", kind: "duration" },
   { title: "Last token", kind: "number" },
 ];
 
 /** Those with a queue, then those that are held, then (of what was searched for) the free ones: none is hidden. */
 async function busiest(prefix, max) {
   const orders = prefix === "" ? ["waiting", "held"] : ["waiting", "held", "name"];
-  const pages = await Promise.all(orders.map((order) => read("v1/locks", { prefix, order, max })));
+  const pages = await Promise.all(orders.map((order) => first(prefix, order, max)));
   const rows = new Map();
   pages.flatMap((page) => page.locks).forEach((row) => rows.has(row.lock) || rows.set(row.lock, row));
   return {
@@ -42,8 +43,8 @@ export function open(app, unused, query) {
   let typed = text;
 
   async function load(former) {
-    const next = await (text !== "" ? matching(app, { prefix, text, order, max })
-      : order === "busy" ? busiest(prefix, max) : read("v1/locks", { prefix, order, max }));
+    const next = await (text !== "" ? matching({ prefix, text, order, max })
+      : order === "busy" ? busiest(prefix, max) : first(prefix, order, max));
     return pointed && former !== null ? { ...next, locks: inPlace(former.locks, next.locks) } : next;
   }
 
@@ -55,7 +56,8 @@ export function open(app, unused, query) {
     return [...kept, ...next.filter((row) => !known.has(row.lock))];
   }
 
-  const shown = follow(app, load, text === "" ? { prefix } : null);
+  const prefixes = scopes(prefix);
+  const shown = follow(app, load, text === "" && prefixes.length === 1 ? ["prefix", prefixes[0]] : null);
 
   function search(event) {
     clearTimeout(typing);
@@ -83,7 +85,7 @@ export function open(app, unused, query) {
       table("Locks", COLUMNS, page.locks.map((row) => ({
         key: row.lock,
         cells: [lockLink(row.lock), holderOf(row), heldFor(row.holder),
-          row.waiting === 0 ? "" : h("strong", { class: "queue" }, count(row.waiting)), waitedFor(row.waiter), count(row.token)],
+          row.waiting === 0 ? "" : h("strong", { class: "queue" }, count(row.waiting)), waitedFor(row.waiter), String(row.token)],
       }))));
   }
 
@@ -92,7 +94,7 @@ export function open(app, unused, query) {
       return [h("p", null, "No lock matches."),
         h("p", null, h("a", { href: link("locks") }, "Show all locks"))];
     }
-    return [h("p", null, order === "name" ? "This cluster has no locks yet." : "No lock is held."),
+    return [h("p", null, order === "name" ? "No locks yet." : "No lock is held."),
       order === "name" ? null : h("p", null, h("a", { href: link("locks", "", { order: "name" }) }, "Show free locks too"))];
   }
 
@@ -109,13 +111,14 @@ export function open(app, unused, query) {
             "aria-current": key === order ? "true" : null }, title)))),
       prefix === "" ? null : h("p", { key: "prefix" }, "Only locks with the prefix ", name(prefix), ". ", h("a", { href: link("locks", "", { q: text }) }, "Clear")),
       state(shown),
-      shown.problem?.status === 403 ? readable(app, "locks") : null,
+      readable(),
       h("p", { class: "quiet", id: "summary" }, summary(shown.data)),
       shown.data === null ? null : shown.data.locks.length === 0 ? h("div", { class: "empty" }, nothing()) : rows(shown.data),
       shown.data?.more && max < ROWS_MAX
         ? h("button", { onclick: () => { max = ROWS_MAX; shown.refresh(); } }, `Show ${count(ROWS_MAX)}`) : null,
-      terminal(`holdfast locks${prefix === "" ? "" : ` ${shell(prefix)}`}${text === "" ? "" : ` | grep -iF -e ${shell(text)}`}`,
-        curl(path("v1/locks", { prefix, order: order === "busy" ? "waiting" : order }))),
+      terminal(...prefixes.flatMap((each) => [
+        `holdfast locks${each === "" ? "" : ` ${shell(each)}`}${text === "" ? "" : ` | grep -iF -e ${shell(text)}`}`,
+        curl(path("v1/locks", { prefix: each, order: order === "busy" ? "waiting" : order }))])),
     ],
     close: () => { clearTimeout(typing); shown.stop(); },
   };

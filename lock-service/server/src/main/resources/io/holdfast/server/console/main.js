@@ -1,11 +1,12 @@
 // The frame around the pages: who you are, how the cluster does, and which page the address names.
+import { may, permit } from "./access.js";
+import { follow } from "./live.js";
 import * as locks from "./locks.js";
 import { link, notice } from "./parts.js";
 import { ask, isSignedIn, signIn } from "./peer.js";
 import { draw, h } from "./view.js";
 import { name } from "./words.js";
 
-const LOOK_MILLIS = 5_000;
 const REST_MILLIS = 500;
 
 // What most people see first comes at once, and the rest a moment later: before it is needed, or this peer gone.
@@ -27,20 +28,45 @@ const news = document.getElementById("news");
 let page = null;
 let opened = 0;
 let section = "locks";
+/** Follows who you are; null while the form asks for a token. */
+let identity = null;
 let health = null;
-let refusal = null;
 
 const app = {
-  /** What the peer said of who you are. Until then a page loads, but is not shown. */
+  /** What the peer said of who you are. No page is open without it. */
   me: null,
-  /** The peer's last description of the cluster, with its name and its number of locks. */
-  cluster: null,
+  /** The peer's current description of the cluster, with its number of locks. */
+  get cluster() {
+    return health?.outdated ? undefined : health?.data?.cluster;
+  },
   update() {
-    if (app.me !== null && page !== null) {
+    if (identity === null) {
+      return;
+    }
+    frame();
+    if (page !== null) {
       draw(main, page.view());
       document.title = `${page.title} - Holdfast`;
       document.body.dataset.ready = "true";
+    } else if (identity.problem?.refused) {
+      app.signOut(identity.problem);
+    } else {
+      draw(main, identity.problem === null ? h("p", { class: "waiting" }, "Loading...")
+        : notice("bad", "This peer is not responding.", h("p", null, "Retrying. Every peer of the cluster serves the same console.")));
     }
+  },
+  /** Forgets the token and all that it has read. The problem, if any, is why the token was refused. */
+  signOut(problem = null) {
+    const why = problem?.status === 401 ? ". Check that it is complete, or ask your administrator for a new one" : `: ${problem?.message}`;
+    const refusal = problem !== null && isSignedIn() ? `Invalid token${why}.` : null;
+    signIn("");
+    opened += 1;
+    page?.close();
+    identity?.stop();
+    health?.stop();
+    page = identity = health = app.me = null;
+    clear();
+    askForToken(refusal);
   },
   /** Shows what was done until the next page is opened. */
   say(kind, ...content) {
@@ -52,28 +78,32 @@ const app = {
     history.replaceState(null, "", address);
     open(false);
   },
-  /** Whether the principal has a permission for a lock, or for all with a prefix. */
-  may(permission, nameOrPrefix) {
-    return app.me?.permissions.some((grant) => grant.allow.includes(permission) && nameOrPrefix.startsWith(grant.prefix)) ?? false;
-  },
 };
 
+/** Removes what belongs to the page that is left. */
+function clear() {
+  draw(news);
+  document.querySelectorAll("dialog").forEach((dialog) => dialog.close());
+}
+
 async function open(moved = true) {
+  if (app.me === null) {
+    return;
+  }
   opened += 1;
   const turn = opened;
-  const [route, search = ""] = location.hash.slice(2).split("?");
-  const [wanted, id = ""] = route.split("/");
-  const make = await (PAGES[wanted] ?? PAGES.locks)();
+  const [, wanted, id, search] = /^#?\/?([^/?]*)\/?([^?]*)\??(.*)$/s.exec(location.hash);
+  const known = Object.hasOwn(PAGES, wanted) ? wanted : "locks";
+  const make = await PAGES[known]();
   if (turn !== opened) {
     return;
   }
-  section = { lock: "locks", job: "jobs", session: "sessions" }[wanted] ?? (PAGES[wanted] === undefined ? "locks" : wanted);
+  section = { lock: "locks", job: "jobs", session: "sessions" }[known] ?? known;
   page?.close();
   if (moved) {
-    draw(news);
+    clear();
   }
   page = make(app, decoded(id), new URLSearchParams(search));
-  frame();
   app.update();
   if (moved) {
     scrollTo(0, 0);
@@ -90,45 +120,33 @@ function decoded(id) {
 }
 
 function state() {
-  if (health === null) {
-    return h("span", { class: "health" }, "Checking peers...");
-  }
-  const [worst] = health.troubles;
-  const word = health.problem ? "No peer is reachable" : worst?.title ?? (health.verified ? "All peers healthy" : "Cluster has a leader");
-  return h("a", { class: `health ${health.problem ? "bad" : worst?.kind ?? "good"}`, href: link("cluster") }, word);
+  const { kind, title } = health?.problem?.status === 0 ? { kind: "bad", title: "No peer is reachable" }
+    : health?.problem || health?.outdated ? { kind: "warn", title: "Cluster status unknown" }
+      : health?.data?.verdict ?? { kind: "", title: "Checking peers..." };
+  return h("a", { class: `health ${kind}`, href: link("cluster") }, title);
 }
 
 function frame() {
-  if (app.me === null) {
-    return;
-  }
+  const cluster = health?.data?.cluster.name;
   draw(top, h("a", { class: "brand", href: link("locks") }, "Holdfast"),
-    app.cluster?.name === undefined ? null : h("span", { class: "cluster-name", key: "cluster", title: "Cluster name" }, name(app.cluster.name)),
-    h("nav", { "aria-label": "Pages", key: "pages" }, MENU.map(([key, title]) =>
-      h("a", { href: link(key), "aria-current": section === key ? "page" : null }, title))),
-    state(),
-    app.me?.principal === undefined ? null : h("span", { class: "me" }, name(app.me.principal),
-      isSignedIn() ? h("button", { class: "plain", onclick: () => { signIn(""); location.reload(); } }, "Sign out") : null));
+    cluster === undefined ? null : h("span", { class: "cluster-name", key: "cluster", title: "Cluster name" }, name(cluster)),
+    app.me === null ? null : [
+      h("nav", { "aria-label": "Pages", key: "pages" }, MENU.filter(([key]) => key !== "sessions" || may("admin", "")).map(([key, title]) =>
+        h("a", { href: link(key), "aria-current": section === key ? "page" : null }, title))),
+      state()],
+    h("span", { class: "me", key: "me" }, app.me?.principal === undefined ? null : name(app.me.principal),
+      isSignedIn() ? h("button", { class: "plain", onclick: () => app.signOut() }, "Sign out") : null));
 }
 
-async function watchHealth() {
-  if (!document.hidden) {
-    try {
-      const cluster = await import("./cluster.js");
-      const seen = await cluster.look(app);
-      app.cluster = seen.cluster;
-      health = { troubles: cluster.troubles(seen), verified: cluster.knowsAllPeers(seen), problem: false };
-    } catch (problem) {
-      health = { troubles: [{ kind: "warn", title: "Cluster status unavailable" }], problem: problem.status === 0 };
-    }
-    frame();
-    app.update();
-  }
-  setTimeout(watchHealth, LOOK_MILLIS);
+async function lookAtCluster() {
+  const cluster = await import("./cluster.js");
+  const seen = await cluster.look();
+  return { cluster: seen.cluster, verdict: cluster.verdict(seen) };
 }
 
 /** Asks for a token. It goes into the header of requests, never into an address. */
-function askForToken() {
+function askForToken(refusal) {
+  document.title = "Sign in - Holdfast";
   draw(top, h("span", { class: "brand" }, "Holdfast"));
   draw(main, h("form", { class: "card sign-in", onsubmit: enter },
     h("h1", null, "Sign in"),
@@ -151,41 +169,36 @@ function enter(event) {
   }
 }
 
-/** Asks who you are, and loads the page that the address names meanwhile. */
-async function begin() {
-  open(false);
-  try {
-    app.me = await ask("GET", "v1/whoami");
-  } catch (problem) {
-    opened += 1;
-    page?.close();
-    page = null;
-    if (problem.status === 401) {
-      refusal = isSignedIn() ? "Invalid token. Check that it is complete, or ask your administrator for a new one." : null;
-      signIn("");
-      askForToken();
-      return;
+/** Keeps asking who you are, and opens the page again whenever the permissions have changed. */
+function begin() {
+  const own = follow(app, async () => {
+    const me = await ask("GET", "v1/whoami");
+    if (identity === own && JSON.stringify(me) !== JSON.stringify(app.me)) {
+      app.me = me;
+      permit(me.permissions);
+      health ??= follow(app, lookAtCluster);
+      await open(false);
     }
-    setTimeout(begin, LOOK_MILLIS);
-    draw(main, notice("bad", "This peer is not responding.", h("p", null, "Retrying. Every peer of the cluster serves the same console.")));
-    return;
-  }
-  addEventListener("hashchange", () => open());
-  addEventListener("keydown", (event) => {
-    if (event.key === "/" && !/^(INPUT|TEXTAREA|SELECT)$/.test(event.target.tagName)) {
-      const search = document.getElementById("search");
-      if (search !== null) {
-        event.preventDefault();
-        search.focus();
-      }
-    }
+    return me;
   });
-  frame();
+  identity = own;
   app.update();
-  setTimeout(() => {
-    Object.values(PAGES).forEach((load) => load());
-    watchHealth();
-  }, REST_MILLIS);
 }
 
+addEventListener("hashchange", () => open());
+addEventListener("keydown", (event) => {
+  if (event.key === "/" && !/^(INPUT|TEXTAREA|SELECT)$/.test(event.target.tagName)) {
+    const search = document.getElementById("search");
+    if (search !== null) {
+      event.preventDefault();
+      search.focus();
+    }
+  }
+});
+// The fragment of the address names the page, so this link must not change it.
+document.querySelector(".skip").addEventListener("click", (event) => {
+  event.preventDefault();
+  main.focus();
+});
+setTimeout(() => Object.values(PAGES).forEach((load) => load()), REST_MILLIS);
 begin();

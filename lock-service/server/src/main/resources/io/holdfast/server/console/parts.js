@@ -1,6 +1,7 @@
 // Pieces that several pages show.
+import { may, scopes } from "./access.js";
 import { h } from "./view.js";
-import { atLeast, clock, name, some, span } from "./words.js";
+import { atLeast, clock, name, shell, some, span } from "./words.js";
 
 /** The address of a page of the console, to be sent to a colleague. It never holds a secret. */
 export function link(page, id = "", query = {}) {
@@ -14,7 +15,8 @@ export function lockLink(lock) {
 }
 
 export function sessionLink(session) {
-  return h("a", { href: link("session", String(session)), class: "session" }, `session ${session}`);
+  return may("admin", "") ? h("a", { href: link("session", String(session)), class: "session" }, `session ${session}`)
+    : h("span", { class: "session" }, `session ${session}`);
 }
 
 /** The owner of a request that names none. It tells an operator nothing. */
@@ -27,6 +29,19 @@ export function who(user) {
     return owner ?? `session ${user.session}`;
   }
   return [name(user.client), owner === null ? null : [" (", owner, ")"]];
+}
+
+/** What follows the first of these holders. */
+export function andOthers(holders) {
+  return holders.length > 1 ? ` and ${some(holders.length - 1, "other")}` : "";
+}
+
+/** A read of a lock lists no more holders than this, and does not count them. */
+const HOLDERS_LISTED_MAX = 100;
+
+/** Whether a lock may have holders that its read does not list. */
+export function isCut(lock) {
+  return lock.holders.length >= HOLDERS_LISTED_MAX;
 }
 
 /**
@@ -54,31 +69,37 @@ export function circle() {
     h("p", null, "If the waiting threads are the ones that hold the locks, none can proceed. Force-release one of the locks, or end one of the sessions."));
 }
 
-/** What a page says while it has no data, or data that may be old. */
-export function state({ data, problem, at }) {
-  if (problem?.status === 403) {
-    return notice("warn", "Permission denied.", h("p", null, `${problem.message}.`));
+/** What a page says while it has no data, or data that may be old. Nothing on a page is green beside the class "outdated". */
+export function state({ data, problem, at, outdated }) {
+  const message = stateNotice(data, problem, outdated ? `Showing data from ${clock(at)}. ` : "");
+  return message === null ? null : h("div", { class: "outdated", key: "state" }, message);
+}
+
+function stateNotice(data, problem, age) {
+  if (problem?.refused) {
+    return notice("warn", problem.status === 403 ? "Permission denied." : "The request was refused.", h("p", null, `${problem.message}.`));
   }
   if (problem !== null) {
     return notice("bad", problem.status === 0 ? "No peer is reachable." : "The request failed.",
-      h("p", null, problem.status === 0 ? "" : `${problem.message}. `,
-        at === null ? "Retrying." : `Showing data from ${clock(at)}. Retrying.`));
+      h("p", null, problem.status === 0 ? "" : `${problem.message}. `, age, "Retrying."));
+  }
+  if (age !== "") {
+    return notice("warn", "Waiting for a response.", h("p", null, age));
   }
   return data?.old ? notice("warn", "No leader: this data may be stale.",
     h("p", null, "This is the peer's last known state. No lock can be released until a majority of the peers is up: see ",
       h("a", { href: link("cluster") }, "the cluster"), ".")) : null;
 }
 
-/** Who may read only some locks begins with those. */
-export function readable(app, page) {
-  const prefixes = (app.me?.permissions ?? []).filter((grant) => grant.allow.includes("read")).map((grant) => grant.prefix);
-  return prefixes.length === 0 ? null : h("p", null, "You can read locks with the prefix ",
-    prefixes.map((each, place) => [place > 0 ? ", " : "", h("a", { href: link(page, "", { prefix: each }) }, name(each))]), ".");
+/** Says that a list is partial, if the principal may read only some locks. */
+export function readable() {
+  return scopes("")[0] === "" ? null : h("p", { class: "quiet", key: "readable" }, "You can read only names that begin with ",
+    scopes("").map((each, place) => [place > 0 ? " or " : "", h("code", null, name(each))]), ".");
 }
 
 /** A table that stays one on a narrow screen, where each row becomes a block with its column's names. */
 export function table(label, columns, rows) {
-  return h("table", { "aria-label": label, role: "table", class: "rows" },
+  return h("table", { "aria-label": label, role: "table", class: columns.length > 6 ? "rows many" : "rows" },
     h("thead", { role: "rowgroup" }, h("tr", { role: "row" }, columns.map((column) =>
       h("th", { scope: "col", role: "columnheader", class: column.kind }, column.title)))),
     h("tbody", { role: "rowgroup" }, rows.map((row) => h("tr", { key: row.key, role: "row" },
@@ -92,8 +113,8 @@ export function terminal(...commands) {
     commands.map((command) => h("pre", { tabindex: 0 }, h("code", null, command))));
 }
 
-export function curl(path, method = "GET") {
-  return `curl ${method === "GET" ? "" : `-X ${method} `}'${location.origin}/${path}'`;
+export function curl(path) {
+  return `curl ${shell(`${location.origin}/${path}`)}`;
 }
 
 /** Who holds a lock, in a row of a list. */

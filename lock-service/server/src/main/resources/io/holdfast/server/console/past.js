@@ -1,86 +1,123 @@
-// What a lock went through lately: who held it, for how long, and why each hold ended.
-import { who } from "./parts.js";
+// The holds of a lock, page by page, as `holdfast history` lists them.
+import { isCut, link, notice, sessionLink, table, who } from "./parts.js";
+import { ask, lockPath, path } from "./peer.js";
 import { h } from "./view.js";
-import { count, span, utc } from "./words.js";
+import { count, shell, span } from "./words.js";
 
-const HOLDS_SHOWN = 12;
-const CHANGES = {
-  granted: "acquired the lock",
-  released: "released the lock",
-  expired: "lost the lock: its session ended or its hold time elapsed",
-  forced: "lost the lock to a forced release",
-  queued: "joined the queue",
-  value: "published a value",
-};
+const ROWS = 25;
+
+/** A peer bounds its work for each request, so a page may be empty although more follow. */
+const EMPTY_PAGES_MAX = 20;
+
 const CAUSES = { "session-expired": "session expired", "session-closed": "session closed", "max-hold": "maximum hold" };
-const ENDS = new Set(["released", "expired", "forced"]);
-const DELAY_ENDED = "delay-ended";
+const COLUMNS = [
+  { title: "Client", kind: "main" },
+  { title: "Token", kind: "number" },
+  { title: "Granted (UTC)" },
+  { title: "Ended (UTC)" },
+  { title: "Why" },
+  { title: "Held", kind: "duration" },
+  { title: "Waited", kind: "duration" },
+  { title: "Session" },
+];
+
+const unknown = () => h("span", { class: "quiet" }, "unknown");
+
+function when(time) {
+  if (time === undefined) {
+    return unknown();
+  }
+  const [day, clock] = new Date(time).toISOString().slice(0, -1).split("T");
+  return h("time", { datetime: time }, h("span", null, day), " ", h("span", null, clock));
+}
+
+const length = (millis) => (millis < 1_000 ? `${millis} ms` : span(millis));
+
+/** @param isOver whether a read that is newer than the history has shown that the hold is over */
+function cells(hold, isOver) {
+  const isOpen = hold.cause === undefined && !isOver;
+  const held = Date.parse(hold.endedAt) - Date.parse(hold.grantedAt);
+  return [
+    h("span", null, who(hold)),
+    String(hold.token),
+    when(hold.grantedAt),
+    isOpen ? "" : when(hold.endedAt),
+    isOpen ? h("strong", null, "still held", hold.kept ? " (kept)" : "") : CAUSES[hold.cause] ?? hold.cause ?? unknown(),
+    held >= 0 ? h("span", null, length(held), hold.cached ? " (cached)" : "") : "",
+    hold.waitedMillis === undefined ? unknown() : hold.waitedMillis === 0 ? "" : length(hold.waitedMillis),
+    sessionLink(hold.session),
+  ];
+}
+
+/** An instant as the value of a field for date and time. */
+function asField(instant) {
+  return Number.isNaN(Date.parse(instant)) ? "" : new Date(instant).toISOString().slice(0, 16);
+}
 
 /**
- * Puts waits, grants and ends together. The events come with the newest first, and so do the holds. A grant may be older
- * than the events, also that of a present holder.
+ * The history on a lock's page. Its range is part of the page's address.
+ *
+ * @param refresh makes the page call `load` again
+ * @return `load`, `view` for the lock's state and what `load` returned, and the equivalent `options` of the command
  */
-export function holds(events, holders = []) {
-  const found = new Map(holders.map((holder) => [holder.token, { user: holder }]));
-  const waits = new Map();
-  for (const event of [...events].reverse()) {
-    const waiter = `${event.session} ${event.owner}`;
-    if (event.type === "queued") {
-      waits.set(waiter, event.at);
-    } else if (event.type === "granted") {
-      found.set(event.token, { user: event, asked: waits.get(waiter) ?? event.at, grant: event });
-      waits.delete(waiter);
-    } else if (ENDS.has(event.type) && event.cause !== DELAY_ENDED) {
-      found.set(event.token, { user: event, ...found.get(event.token), end: event });
+export function past(lock, query, refresh) {
+  let range = { since: query.get("since") ?? "", until: query.get("until") ?? "" };
+  const typed = { since: asField(range.since), until: asField(range.until) };
+  /** The cursors that led to the wanted page, whose own is the last. */
+  let cursors = [];
+
+  async function load() {
+    const asked = cursors;
+    const missing = new Set();
+    let page = { holds: [], next: asked.at(-1) ?? "" };
+    try {
+      for (let left = EMPTY_PAGES_MAX; left > 0 && page.holds.length === 0 && page.next !== undefined; left--) {
+        page = await ask("GET", path(lockPath(lock).replace("locks", "history"), { ...range, max: ROWS, cursor: page.next }));
+        page.missing.forEach((gap) => missing.add(gap.message));
+      }
+    } catch (problem) {
+      return { problem };
     }
+    return { ...page, missing: [...missing], cursors: asked };
   }
-  return [...found.values()].sort((one, other) => other.user.token - one.user.token);
-}
 
-function when(event) {
-  return event.time === undefined ? "an unknown time" : h("time", { datetime: event.time }, utc(event.time));
-}
+  function turn(to) {
+    cursors = to;
+    refresh();
+  }
 
-/** The row of `holdfast history`. */
-function facts({ user, grant, end }) {
-  const cause = CAUSES[end?.cause] ?? end?.cause ?? (end?.type === "expired" ? "expired, cause unknown" : end?.type);
-  return h("span", { class: "facts" }, `Token ${count(user.token)}, `, grant === undefined ? "granted earlier" : ["from ", when(grant)],
-    end === undefined ? null : [" until ", when(end)], ": ", h("b", null, cause ?? "still held"));
-}
+  function select(event) {
+    event.preventDefault();
+    const instant = (value) => (value === "" ? "" : `${value}:00Z`);
+    range = { since: instant(typed.since), until: instant(typed.until) };
+    history.replaceState(null, "", link("lock", lock, range));
+    turn([]);
+  }
 
-/** A bar for each of the last holds, on one scale of time: first the wait, then the hold. */
-function plot(recent, now) {
-  const shown = recent.slice(0, HOLDS_SHOWN);
-  const begin = Math.min(...shown.map((hold) => hold.asked ?? hold.end?.at ?? now));
-  const part = (from, to) => `${(100 * Math.max(0, to - from)) / Math.max(1, now - begin)}%`;
-  return h("ol", { class: "holds" }, shown.map((hold) => {
-    const end = hold.end?.at ?? now;
-    const granted = hold.grant?.at ?? begin;
-    const asked = hold.asked ?? begin;
-    const waited = granted - asked;
-    return h("li", { key: hold.user.token },
-      h("span", null, who(hold.user)),
-      facts(hold),
-      h("span", { class: "track", style: { "--before": part(begin, asked), "--wait": part(asked, granted), "--hold": part(granted, end) } },
-        h("i", { class: "wait" }), h("i", { class: "hold" })),
-      h("span", { class: "quiet" }, hold.grant === undefined ? null
-        : [waited >= 1_000 ? `waited ${span(waited)}, ` : "", hold.user.cached ? "cached for " : hold.end === undefined ? "holding for " : "held for ", span(end - granted)]));
-  }));
-}
+  const field = (id, title) => h("label", { class: "field" }, h("span", null, title),
+    h("input", { type: "datetime-local", id, max: "9999-12-31T23:59", value: typed[id], oninput: (event) => { typed[id] = event.target.value; } }));
 
-/** The section of a lock's page. Each event has the time `at` which it was seen. The peer remembers none before `firstTime`. */
-export function past(events, holders, firstTime, shownMax) {
-  const recent = holds(events, holders);
-  return h("section", { class: "card", key: "past" }, h("h2", null, "Recent activity"),
-    recent.length === 0 ? null : [
-      h("p", { class: "legend" }, h("i", { class: "wait" }), " waiting ", h("i", { class: "hold" }), " holding; the right edge is now"),
-      plot(recent, Date.now()),
-      recent.length > HOLDS_SHOWN ? h("p", { class: "quiet" }, h("code", null, "holdfast history"), " lists the earlier holds too.") : null],
-    h("p", { class: "quiet" }, events.length === 0 ? "This peer has no recent events for the lock. " : null,
-      firstTime === undefined ? null : `The peer's memory reaches back to ${utc(firstTime)}. `, "The audit trail has older expiries and forced releases."),
-    events.length === 0 ? null
-      : h("details", { key: "events" }, h("summary", null, "Events"),
-        h("ol", { class: "events" }, events.slice(0, shownMax).map((event) => h("li", { key: `${event.index} ${event.type} ${event.session} ${event.token}` },
-          h("time", null, utc(event.time ?? event.at)), event.owner === undefined ? "" : who(event), ` ${event.cause === DELAY_ENDED ? "stopped blocking the lock after its revocation" : CHANGES[event.type] ?? event.type}`,
-          event.token ? h("span", { class: "quiet" }, ` token ${event.token}${event.cached ? ", cached" : ""}`) : null)))));
+  function rows(known, page) {
+    if (page.problem !== undefined) {
+      return notice("warn", "The history could not be read.",
+        h("p", null, page.problem.status === 404 ? "This peer runs an older version." : `${page.problem.message}.`));
+    }
+    const isOver = (hold) => page.index < known.index && !isCut(known) && !known.holders.some((holder) => holder.token === hold.token);
+    return [
+      page.holds.length > 0 ? table("Holds", COLUMNS, page.holds.map((hold) => ({ key: hold.token, cells: cells(hold, isOver(hold)) })))
+        : h("p", null, page.next === undefined ? "No hold is on record" : "No hold was found so far", range.since + range.until === "" ? "." : " in this range."),
+      page.missing.map((message) => h("p", { class: "quiet missing", key: message }, message)),
+      page.cursors.length === 0 && page.next === undefined ? null : h("p", { class: "inline", key: "pages" },
+        page.cursors.length === 0 ? null : h("button", { key: "newer", onclick: () => turn(page.cursors.slice(0, -1)) }, "Newer"),
+        page.next === undefined ? null : h("button", { key: "older", onclick: () => turn([...page.cursors, page.next]) }, "Older")),
+    ];
+  }
+
+  return {
+    load,
+    view: (known, page) => h("section", { class: "card flush", id: "history", key: "history" }, h("h2", null, "History"),
+      h("form", { class: "range", onsubmit: select }, field("since", "Since (UTC)"), field("until", "Until (UTC)"), h("button", null, "Show")),
+      rows(known, page)),
+    options: () => Object.entries(range).map(([option, time]) => (time === "" ? "" : ` --${option} ${shell(time)}`)).join(""),
+  };
 }

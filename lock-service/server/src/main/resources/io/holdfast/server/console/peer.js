@@ -15,6 +15,8 @@ export class Problem extends Error {
     this.code = body.error ?? "";
     this.field = body.field ?? "";
     this.definite = body.definite ?? status < 500;
+    /** The same request would be refused again. */
+    this.refused = status >= 400 && status < 500 && status !== 408 && status !== 429;
   }
 }
 
@@ -40,6 +42,9 @@ export function meet(cluster) {
 
 function headers(more) {
   const token = sessionStorage.getItem(TOKEN);
+  if (token !== null && /[^\x20-\x7e\xa0-\xff]/.test(token)) {
+    throw new Problem(400, { detail: "it contains a character that HTTP cannot carry, such as a curly quote" });
+  }
   return token === null ? more : { ...more, authorization: `Bearer ${token}` };
 }
 
@@ -70,22 +75,23 @@ async function problemOf(response) {
 }
 
 async function askOne(peer, method, where, body) {
+  const request = {
+    method,
+    headers: headers(body === undefined ? { accept: "application/json; countdown=true" } : { "content-type": "application/json" }),
+    body: body === undefined ? undefined : JSON.stringify(body),
+    signal: AbortSignal.timeout(PATIENCE_MILLIS),
+    cache: "no-store",
+  };
   let response;
   try {
-    response = await fetch(peer + where, {
-      method,
-      headers: headers(body === undefined ? { accept: "application/json; countdown=true" } : { "content-type": "application/json" }),
-      body: body === undefined ? undefined : JSON.stringify(body),
-      signal: AbortSignal.timeout(PATIENCE_MILLIS),
-      cache: "no-store",
-    });
+    response = await fetch(peer + where, request);
+    if (response.ok) {
+      return await response.json();
+    }
   } catch {
     throw new Problem(0, { detail: "no peer is reachable", definite: method === "GET" });
   }
-  if (!response.ok) {
-    throw await problemOf(response);
-  }
-  return response.json();
+  throw await problemOf(response);
 }
 
 /** Asks the first peer that serves. What changes something is asked of one peer only, and then told as unknown. */
@@ -116,13 +122,22 @@ export async function read(base, query = {}) {
     if (problem.status !== 503) {
       throw problem;
     }
-    return { ...await ask("GET", path(base, { ...query, stale: true })), old: true };
+    try {
+      return { ...await ask("GET", path(base, { ...query, stale: true })), old: true };
+    } catch {
+      // A peer that lags may not know a session yet, so its refusal proves nothing.
+      throw problem;
+    }
   }
 }
 
-/** Reads server-sent events until the signal stops it or the connection ends. */
-export async function events(query, signal, take) {
-  const response = await fetch(peers[0] + path("v1/watch", query), { headers: headers({}), signal, cache: "no-store" });
+/**
+ * Calls `changed` for each message of a watch, until the signal stops it or the connection ends.
+ *
+ * @param what "lock" or "prefix"; an empty prefix stands for every lock
+ */
+export async function watch([what, name], signal, changed) {
+  const response = await fetch(`${peers[0]}v1/watch?${what}=${encodeURIComponent(name)}`, { headers: headers({}), signal, cache: "no-store" });
   if (!response.ok) {
     throw await problemOf(response);
   }
@@ -131,11 +146,6 @@ export async function events(query, signal, take) {
   for (let part = await reader.read(); !part.done; part = await reader.read()) {
     const blocks = (text + part.value).split("\n\n");
     text = blocks.pop();
-    for (const block of blocks) {
-      const data = block.split("\n").find((line) => line.startsWith("data: "));
-      if (data !== undefined) {
-        take(JSON.parse(data.slice("data: ".length)));
-      }
-    }
+    blocks.filter((block) => /^data: /m.test(block)).forEach(() => changed());
   }
 }

@@ -1,5 +1,6 @@
-// Finds locks by any part of their name. The API filters by prefix only, so the names are listed and matched here.
-import { ask, read } from "./peer.js";
+// Finds the locks that the principal may read. The API takes one prefix, so lists are merged and names are matched here.
+import { scopes } from "./access.js";
+import { read } from "./peer.js";
 
 const PAGE_ROWS = 1_000;
 const PAGES_MAX = 100;
@@ -9,14 +10,6 @@ const REUSE_MILLIS_PER_PAGE = 1_000;
 const REUSE_MILLIS_MIN = 3_000;
 
 let last = null;
-
-/** The prefixes within `prefix` that the user may read, none of which contains another. */
-async function scopes(app, prefix) {
-  const { permissions } = app.me ?? await ask("GET", "v1/whoami");
-  const readable = permissions.filter((grant) => grant.allow.includes("read")).map((grant) => grant.prefix);
-  const within = [...new Set(readable.filter((each) => each.startsWith(prefix)))];
-  return within.length === 0 ? [prefix] : within.filter((each) => !within.some((other) => other !== each && each.startsWith(other)));
-}
 
 async function list(prefixes) {
   const listing = { locks: [], pages: 0, complete: true, old: false, at: new Date() };
@@ -49,16 +42,28 @@ function listing(prefixes) {
 const heldMillis = (row) => (row.holder === undefined ? -1 : row.holder.heldMillis ?? 0);
 const ORDERS = {
   busy: (one, other) => other.waiting - one.waiting || heldMillis(other) - heldMillis(one),
+  waiting: (one, other) => other.waiting - one.waiting,
   held: (one, other) => heldMillis(other) - heldMillis(one),
   name: () => 0,
 };
+
+/** The first locks with a prefix, in one of the API's orders. */
+export async function first(prefix, order, max) {
+  const pages = await Promise.all(scopes(prefix).map((each) => read("v1/locks", { prefix: each, order, max })));
+  const rows = pages.flatMap((page) => page.locks);
+  return {
+    locks: (pages.length === 1 ? rows : rows.sort(ORDERS[order])).slice(0, max),
+    more: rows.length > max || pages.some((page) => page.more),
+    old: pages.some((page) => page.old),
+  };
+}
 
 /**
  * The locks whose name contains the text, ignoring case. Names that start with it are asked for separately, so they are
  * current, and are found even where the listing is incomplete.
  */
-export async function matching(app, { prefix, text, order, max }) {
-  const prefixes = await scopes(app, prefix);
+export async function matching({ prefix, text, order, max }) {
+  const prefixes = scopes(prefix);
   const direct = prefixes.some((each) => text.startsWith(each))
     ? read("v1/locks", { prefix: text, max: PAGE_ROWS }) : { locks: [] };
   const [all, fresh] = await Promise.all([listing(prefixes), direct]);

@@ -1,10 +1,11 @@
 // The clients that are connected, and what one of them holds and waits for.
+import { may } from "./access.js";
 import { askToEnd } from "./free.js";
 import { follow } from "./live.js";
 import { curl, heldFor, link, liveness, lockLink, notice, state, table, terminal, waitedFor } from "./parts.js";
 import { read } from "./peer.js";
 import { h } from "./view.js";
-import { count, name, some, span } from "./words.js";
+import { count, name, shell, some, span } from "./words.js";
 
 const ROWS = 100;
 const ROWS_MAX = 1_000;
@@ -58,7 +59,7 @@ export function openOne(app, id) {
   const shown = follow(app, () => read(`v1/sessions/${encodeURIComponent(id)}`));
 
   const list = (title, rows, time) => h("section", { class: "card flush", key: title }, h("h2", null, title),
-    table(title, [{ title: "Lock", kind: "main" }, { title: "Duration (at least)" }, { title: "Owner" }], rows.map((row) => ({
+    table(title, [{ title: "Lock", kind: "main" }, { title: "Duration (at least)", kind: "duration" }, { title: "Owner" }], rows.map((row) => ({
       key: `${row.lock} ${(row.holder ?? row.waiter).index}`,
       cells: [lockLink(row.lock), time(row), name((row.holder ?? row.waiter).owner)],
     }))));
@@ -70,7 +71,7 @@ export function openOne(app, id) {
         h("p", null, `TTL ${span(session.ttlMillis)}; `, liveness(session), "."),
         h("p", null, `Holds ${some(session.holding, "lock")} and is waiting for ${count(session.waiting)}. `,
           session.principal === undefined ? "" : ["Principal: ", name(session.principal), "."]),
-        app.may("admin", "") ? h("button", { class: "danger", onclick: () => askToEnd(app, id, shown.refresh) }, "End session...") : null),
+        may("admin", "") ? h("button", { class: "danger", onclick: () => askToEnd(app, id, shown.refresh) }, "End session...") : null),
       session.waits.length === 0 ? null : list("Waiting for", session.waits, (row) => waitedFor(row.waiter)),
       session.holds.length === 0 ? null : list(session.holding > session.holds.length ? `Holds ${count(session.holding)}, newest first` : "Holds",
         session.holds, (row) => [heldFor(row.holder), row.holder.cached ? " (cached)" : ""]),
@@ -80,7 +81,7 @@ export function openOne(app, id) {
   function trouble() {
     return {
       403: refused,
-      410: () => notice("warn", "This session has ended.", h("p", null, "Its locks were released.")),
+      410: () => notice("warn", "No such session is open.", h("p", null, `The cluster reports: ${shown.problem.message}.`)),
     }[shown.problem?.status]?.() ?? state(shown);
   }
 
@@ -90,8 +91,8 @@ export function openOne(app, id) {
       h("p", { class: "crumb" }, h("a", { href: link("sessions") }, "Sessions")),
       h("h1", null, `Session ${id}`),
       trouble(),
-      shown.data === null || shown.problem?.status === 410 ? null : details(shown.data),
-      terminal(`holdfast end-sessions ${id}`, curl(`v1/sessions/${id}`)),
+      shown.data === null ? null : details(shown.data),
+      terminal(`holdfast end-sessions ${shell(id)}`, curl(`v1/sessions/${encodeURIComponent(id)}`)),
     ],
     close: shown.stop,
   };

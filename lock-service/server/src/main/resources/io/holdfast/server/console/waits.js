@@ -1,7 +1,9 @@
 // Who waits for whom: those who hold up others, and behind them all who wait.
+import { may, scopes } from "./access.js";
 import { follow } from "./live.js";
-import { circle, curl, link, lockLink, sessionLink, state, terminal, who } from "./parts.js";
+import { circle, curl, link, lockLink, readable, sessionLink, state, terminal, who } from "./parts.js";
 import { lockPath, path, read } from "./peer.js";
+import { first } from "./search.js";
 import { h } from "./view.js";
 import { count, forAtLeast, some } from "./words.js";
 
@@ -9,11 +11,12 @@ const LOCKS_MAX = 60;
 const WAITERS_SHOWN = 6;
 const LONG_CHAIN = 3;
 
-/** The locks with the longest queues, each with its holders and its queue. */
-async function look() {
-  const page = await read("v1/locks", { order: "waiting", max: LOCKS_MAX });
-  const locks = await Promise.all(page.locks.map((row) => read(lockPath(row.lock), { stale: true })));
-  return { locks: locks.filter((lock) => lock.waiters.length > 0), more: page.more, old: page.old };
+/** The locks with the longest queues and the one that was asked for, each with its holders and its queue. */
+async function look(wanted) {
+  const page = await first("", "waiting", LOCKS_MAX);
+  const names = new Set([...page.locks.map((row) => row.lock), ...wanted === undefined ? [] : [wanted]]);
+  const locks = await Promise.all([...names].map((lock) => read(lockPath(lock))));
+  return { locks: locks.filter((lock) => lock.waiters.length > 0), more: page.more, old: page.old || locks.some((lock) => lock.old) };
 }
 
 /** Threads of one program wait for each other every day, and that is no circle. */
@@ -49,13 +52,16 @@ export function trees(locks) {
       waiters: lock.waiters.map((waiter) => ({ waiter, ...grow(waiter, [...above, session], isOwn(lock, waiter)) })),
     }));
     const below = locks.flatMap((each) => each.waiters);
+    // A request that waits behind several holders, or for several locks, has several places in the tree.
+    const blocked = new Set(below.flatMap((each) => [`${each.session} ${each.waiter.index}`, ...each.blocked]));
     return {
       session,
       user,
       isCircle,
       locks,
       hasCircle: isCircle || below.some((each) => each.hasCircle),
-      holdsUp: below.reduce((sum, each) => sum + 1 + each.holdsUp, 0),
+      blocked,
+      holdsUp: blocked.size,
       depth: below.length === 0 ? 0 : 1 + Math.max(...below.map((each) => each.depth)),
     };
   }
@@ -108,18 +114,26 @@ function title(tree) {
 export function open(app, unused, query) {
   const wanted = { lock: query.get("lock") ?? undefined, session: query.get("session") ?? undefined };
   const isNarrow = wanted.lock !== undefined || wanted.session !== undefined;
-  const shown = follow(app, look);
+  const shown = follow(app, () => look(wanted.lock));
 
   function view(data) {
     const all = trees(data.locks);
     const found = isNarrow ? all.filter((tree) => touches(tree, wanted)) : all;
+    const unheld = data.locks.filter((lock) => lock.holders.every((holder) => holder.kept)
+      && (!isNarrow || lock.lock === wanted.lock || lock.waiters.some((waiter) => String(waiter.session) === wanted.session)));
+    const isPartial = data.more || !may("read", "");
     return [
+      h("p", { class: "quiet" }, "Start at the top of each tree: that session blocks everything below it",
+        isPartial ? ". It may itself wait for a lock that is not shown." : "."),
       isNarrow ? h("p", null, "Only waits that involve ", wanted.lock === undefined ? sessionLink(wanted.session) : lockLink(wanted.lock), ". ",
         h("a", { href: link("waits") }, "Show all")) : null,
-      found.length === 0 ? h("div", { class: "empty" }, h("p", null, isNarrow ? "No waiters." : "No lock has waiters.")) : null,
+      found.length + unheld.length === 0 ? h("div", { class: "empty" }, h("p", null, isPartial ? "No waiters on these locks." : "No waiters.")) : null,
       h("div", { class: "trees", key: "trees" }, found.map((tree) => h("section", { class: "card", key: tree.session }, title(tree),
         h("div", { class: "waits", tabindex: 0, role: "group", "aria-label": `Requests blocked by session ${tree.session}` },
           h("ul", null, h("li", null, box(tree), held(tree))))))),
+      unheld.length === 0 ? null : h("section", { class: "card", key: "unheld" }, h("h2", null, "Queues without an active holder"),
+        h("ul", { class: "chain" }, unheld.map((lock) => h("li", { key: lock.lock }, lockLink(lock.lock), `: ${some(lock.waiting, "waiter")}`,
+          lock.holders.length === 0 ? "" : lock.holders.some((holder) => holder.revoked) ? ", revoked" : ", kept after its release")))),
       data.more ? h("p", { class: "quiet" }, `Showing the ${count(LOCKS_MAX)} locks with the longest queues.`) : null,
     ];
   }
@@ -128,10 +142,10 @@ export function open(app, unused, query) {
     title: "Wait graph",
     view: () => [
       h("h1", null, "Wait graph"),
-      h("p", { class: "quiet" }, "Start at the top of each tree: that session is not waiting, and it blocks everything below it."),
       state(shown),
+      readable(),
       shown.data === null ? null : view(shown.data),
-      terminal("holdfast top", curl(path("v1/locks", { order: "waiting" }))),
+      terminal("holdfast top", ...scopes("").map((prefix) => curl(path("v1/locks", { prefix, order: "waiting" })))),
     ],
     close: shown.stop,
   };

@@ -59,8 +59,3 @@ export function shell(text) {
 export function clock(date) {
   return date.toLocaleTimeString("en-GB");
 }
-
-/** The date and time in UTC, as logs have them, to the second. */
-export function utc(time) {
-  return `${new Date(time).toISOString().slice(0, 19).replace("T", " ")} UTC`;
-}
