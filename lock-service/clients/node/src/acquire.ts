@@ -28,7 +28,8 @@ async function retry<L>(
     // Each round can open a session, which the service must write to its log.
     if (round > 1) await waitFor(backoff(20, round - 2, 320), stop);
     try {
-      const answer = await new Acquisition(await sessions.live(stop), terms).run(stop, take);
+      const session = sessions.live() ?? (await sessions.next(stop));
+      const answer = await new Acquisition(session, terms).run(stop, take);
       if (answer) return answer;
       uncertain = true;
     } catch (error) {

@@ -83,7 +83,7 @@ export class Acquisition implements Pending {
   /** Returns undefined, or throws `SessionEnded`, if the acquire must be repeated with a new id. */
   async run<L>(stop: Latch, take: Take<L>): Promise<Answer<L> | undefined> {
     const session = this.#session;
-    const id = await session.ids.open(stop, session.ended);
+    const id = session.ids.open() ?? (await session.ids.queue(stop, session.ended));
     if (id === undefined) throw session.loss ? new SessionEnded() : timedOut(session.peers, false);
     const { lostOmitted } = session;
     const settled = new Latch();
@@ -96,12 +96,19 @@ export class Acquisition implements Pending {
       settled.set();
     };
     try {
-      const answer = await this.#ask(stop);
+      let answer = await this.#await(stop);
+      const isFinal = answer.error
+        ? answer.error === "request-too-old"
+        : answer.result !== "queued";
+      if (this.#call.uncertain && !isFinal) answer = (await this.#cancel(stop)) ?? answer;
+      this.#call.uncertain = false; // There is no unknown wait or grant any more.
       const grants = this.#grantsIn(answer);
       if (!grants) return this.#refusal(answer);
       const [arrived, holdMillis] = [new Moment(), this.#holdMillis(answer)];
-      const isConfirmed = holdMillis > 0 && (await this.#confirm(grants, answer, stop));
-      if (!isConfirmed || !this.#isUsable(grants, stop)) {
+      let isHeld = holdMillis > 0 && (answer.held ?? !answer.repeated);
+      if (isHeld && answer.unconfirmed) isHeld = await this.#confirm("start", grants, stop);
+      if (isHeld && this.#terms.value) isHeld = await this.#confirm("publish", grants, stop);
+      if (!isHeld || !this.#isUsable(grants, stop)) {
         this.#giveBack(grants);
         if (stop.isSet()) throw timedOut(session.peers, true);
         return undefined;
@@ -116,15 +123,6 @@ export class Acquisition implements Pending {
       else
         session.host.background(() => session.host.during(() => this.#withdraw().finally(finish)));
     }
-  }
-
-  /** Afterwards, `uncertain` of the call says whether there may be an unknown wait or grant. */
-  async #ask(stop: Latch): Promise<Message> {
-    let answer = await this.#await(stop);
-    const isFinal = answer.error ? answer.error === "request-too-old" : answer.result !== "queued";
-    if (this.#call.uncertain && !isFinal) answer = (await this.#cancel(stop)) ?? answer;
-    this.#call.uncertain = false;
-    return answer;
   }
 
   /** Returns the last response or event, which is `queued` if the wait has ended first. */
@@ -184,13 +182,10 @@ export class Acquisition implements Pending {
     return { skipped: skipOf(answer) ?? {} };
   }
 
-  /** Whether the hold still existed, and the attempt at its period counts or its value is published. */
-  async #confirm(grants: Grants, granted: Message, stop: Latch): Promise<boolean> {
-    if (!(granted.held ?? !granted.repeated)) return false;
+  /** Makes the attempt at a period count, or publishes the value. Returns whether the hold still existed. */
+  async #confirm(op: "start" | "publish", grants: Grants, stop: Latch): Promise<boolean> {
     const { value } = this.#terms;
-    if (!granted.unconfirmed && value === undefined) return true;
     const [{ lock, token }] = grants;
-    const op = granted.unconfirmed ? "start" : "publish";
     try {
       const response = await this.#send(
         { op, session: this.#session.id, lock, token, value },

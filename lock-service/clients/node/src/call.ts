@@ -1,4 +1,4 @@
-import type { Connection } from "./connection.js";
+import type { Connection, Exchange } from "./connection.js";
 import {
   type HoldfastError,
   messageOf,
@@ -38,18 +38,29 @@ export class Call {
     this.#build = build;
   }
 
-  /** Returns a response that a retry would not change, which may be a failure. Throws at a stop. */
-  send(...stops: Latch[]): Promise<Message> {
-    return this.#route.peers.needed(async () => {
+  /**
+   * Returns a response that a retry would not change, which may be a failure. Throws at a stop.
+   *
+   * The usual path of a request awaits little, because Node 22 runs the hooks of `AsyncLocalStorage`
+   * for every promise.
+   */
+  async send(...stops: Latch[]): Promise<Message> {
+    const { peers, timeoutMillis } = this.#route;
+    peers.needs++;
+    try {
       for (let timeouts = 0, refusals = 0; ;) {
-        const connection = await this.#connect(stops);
-        const millis = (this.#route.timeoutMillis / 4) * 2 ** Math.min(timeouts, 4);
-        const response = await this.#attempt(connection, millis, stops);
+        const connection = peers.current(stops) ?? (await this.#connect(stops));
+        const exchange = this.#attempt(connection);
+        await waitFor((timeoutMillis / 4) * 2 ** Math.min(timeouts, 4), exchange, ...stops);
+        connection.withdraw(exchange);
+        const response = this.#responseOf(exchange);
         if (response && !response.retry) return response;
         if (response) await waitFor(backoff(20, refusals++, 320), connection.closed, ...stops);
         else if (!connection.closed.isSet()) timeouts++;
       }
-    });
+    } finally {
+      peers.needs--;
+    }
   }
 
   async #connect(stops: Latch[]): Promise<Connection> {
@@ -64,18 +75,14 @@ export class Call {
     return connection;
   }
 
-  async #attempt(
-    connection: Connection,
-    millis: number,
-    stops: Latch[],
-  ): Promise<Message | undefined> {
+  #attempt(connection: Connection): Exchange {
     this.#route.enter?.(connection);
     if (!this.uncertain) this.firstSent = new Moment();
     this.connection = connection;
-    const exchange = connection.send(() => this.#build(connection.welcome?.level ?? 0));
-    await waitFor(millis, exchange, ...stops);
-    connection.withdraw(exchange);
-    const { response, sentAt } = exchange;
+    return connection.send(() => this.#build(connection.welcome?.level ?? 0));
+  }
+
+  #responseOf({ response, sentAt }: Exchange): Message | undefined {
     this.uncertain ||= !this.isRead && sentAt !== undefined && !response?.ok && !response?.definite;
     if (response) this.onResponse?.();
     return response;

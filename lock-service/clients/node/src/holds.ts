@@ -155,17 +155,14 @@ export class Holds {
     this.#releases.set(key, release);
     if (ending.outcome || this.#stopped.has(key)) unsettled.add(release);
     host.retain();
-    host.background(async () => {
-      try {
-        await this.#repeatRelease(grant, ending);
-      } catch (error) {
-        release.failure = error as Error;
-      }
+    const finish = (failure?: unknown): void => {
+      if (failure) release.failure = failure as Error;
       this.#releases.delete(key);
       unsettled.delete(release);
       host.release();
       release.set();
-    });
+    };
+    this.#repeatRelease(grant, ending).then(finish, finish);
     return release;
   }
 
@@ -173,7 +170,7 @@ export class Holds {
   async #repeatRelease({ lock, token }: Grant, { outcome, maxHold }: Ending): Promise<void> {
     const session = this.#session;
     for (let uncertain = false, round = 0; ; round++) {
-      const id = (await session.ids.open(session.ended)) ?? 0;
+      const id = session.ids.open() ?? (await session.ids.queue(session.ended)) ?? 0;
       const call = new Call(session, (level) =>
         session.numbered(id, {
           op: "release",

@@ -21,8 +21,8 @@ export interface Renewable {
 }
 
 /** How long a session certainly lives, with a margin for clock drift. */
-export function lifeMillis({ ttlMillis, renewed }: Renewable): number {
-  return ttlMillis * 0.95 - renewed.ageMillis();
+export function lifeMillis(session: Renewable, ageMillis = session.renewed.ageMillis()): number {
+  return session.ttlMillis * 0.95 - ageMillis;
 }
 
 export function retryMillis({ ttlMillis }: Renewable): number {
@@ -30,9 +30,10 @@ export function retryMillis({ ttlMillis }: Renewable): number {
 }
 
 /** Renews a session until it has ended. */
-export function keepAlive(session: Renewable, first?: Connection): Promise<void> {
+export async function keepAlive(session: Renewable, first?: Connection): Promise<void> {
   const { peers, ttlMillis, ended } = session;
-  return peers.needed(async () => {
+  peers.needs++;
+  try {
     let connection = first;
     for (let isRenewed = true; ;) {
       const pause = isRenewed ? ttlMillis / 3 - session.renewed.ageMillis() : retryMillis(session);
@@ -42,7 +43,9 @@ export function keepAlive(session: Renewable, first?: Connection): Promise<void>
       if (ended.isSet()) return;
       isRenewed = connection !== undefined && (await renew(session, connection));
     }
-  });
+  } finally {
+    peers.needs--;
+  }
 }
 
 async function renew(session: Renewable, connection: Connection): Promise<boolean> {

@@ -40,22 +40,32 @@ export function waitFor(millis: number, ...latches: Latch[]): Promise<void> {
   });
 }
 
-/** Runs `work` with a latch that is set when the time has passed or one of `latches` is set. */
+/** Is set when the time has passed or one of `latches` is set. It must be cancelled after its use. */
+export class Deadline extends Latch {
+  readonly cancel: () => void;
+
+  constructor(millis: number, latches: Latch[]) {
+    super();
+    const set = this.set.bind(this);
+    const cancelTimer = after(millis, set);
+    for (const latch of latches) latch.on(set);
+    this.cancel = () => {
+      cancelTimer();
+      for (const latch of latches) latch.off(set);
+    };
+  }
+}
+
+/** Runs `work` with a `Deadline`. */
 export async function within<T>(
   millis: number,
   latches: Latch[],
   work: (stop: Latch) => Promise<T>,
 ): Promise<T> {
-  const stop = new Latch();
-  const set = (): void => {
-    stop.set();
-  };
-  const cancel = after(millis, set);
-  for (const latch of latches) latch.on(set);
+  const stop = new Deadline(millis, latches);
   try {
     return await work(stop);
   } finally {
-    cancel();
-    for (const latch of latches) latch.off(set);
+    stop.cancel();
   }
 }

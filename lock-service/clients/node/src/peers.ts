@@ -69,6 +69,8 @@ class Line extends Connection {
  */
 export class Peers implements ConnectionListener {
   onSessionEvent: (connection: Connection, event: Message) => void = () => undefined;
+  /** How many tasks need a peer. The client looks for one only while some do. */
+  needs = 0;
   readonly addresses: Addresses;
   readonly #settings: Settings;
   readonly #credentials: Credentials;
@@ -78,7 +80,6 @@ export class Peers implements ConnectionListener {
   #used: Line | undefined;
   #cluster: string | undefined;
   #choice: Latch & { refusal?: RefusedError } = new Latch();
-  #needs = 0;
   #isClosed = false;
   #cancelStep: (() => void) | undefined;
   /** Since the last service. */
@@ -133,22 +134,18 @@ export class Peers implements ConnectionListener {
     return all.length > 0 ? ` (${[...new Set(all)].sort().join("; ")})` : "";
   }
 
-  /** The client looks for a peer only while some work needs one. */
-  async needed<T>(work: () => Promise<T>): Promise<T> {
-    this.#needs++;
-    try {
-      return await work();
-    } finally {
-      this.#needs--;
-    }
+  /** The connection in use, unless one of `stops` is set. */
+  current(stops: readonly Latch[]): Connection | undefined {
+    if (stops.some((stop) => stop.isSet())) return undefined;
+    this.#stepSoon();
+    return this.#used;
   }
 
   /** Returns undefined once one of `stops` is set. Throws if a peer refuses the credentials. */
   async connection(...stops: Latch[]): Promise<Connection | undefined> {
     while (!stops.some((stop) => stop.isSet())) {
       if (this.#isClosed) throw new ClientClosedError();
-      this.#stepSoon();
-      if (this.#used) return this.#used;
+      if (this.current(stops)) return this.#used;
       const choice = this.#choice;
       this.#dialIfDue();
       await waitFor(Infinity, choice, ...stops);
@@ -182,7 +179,7 @@ export class Peers implements ConnectionListener {
 
   #step(): void {
     const used = this.#used;
-    if (this.#needs === 0) {
+    if (this.needs === 0) {
       for (const line of this.#candidates) if (line.welcome ?? line.isConnecting) line.close();
       return;
     }

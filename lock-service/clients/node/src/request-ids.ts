@@ -31,9 +31,13 @@ export class RequestIds {
     return this.#open.lowest;
   }
 
-  /** Waits for an id inside the window, in order of arrival. Returns undefined at a stop. */
-  async open(...stops: Latch[]): Promise<number | undefined> {
-    if (this.#hasRoom()) return this.#next();
+  /** Returns undefined while the window is full. */
+  open(): number | undefined {
+    return this.#hasRoom() ? this.#next() : undefined;
+  }
+
+  /** Waits for an id inside a full window, in order of arrival. Returns undefined at a stop. */
+  async queue(...stops: Latch[]): Promise<number | undefined> {
     const turn: Latch & { id?: number } = new Latch();
     this.#waiting.add(turn);
     await waitFor(Infinity, turn, ...stops);

@@ -131,14 +131,17 @@ export class Session implements Context, Renewable {
 
   /** How long the session certainly lives. It reads the clocks, and acts on the time that has passed. */
   remainingMillis(): number {
-    if (!this.loss && this.renewed.ageMillis() >= this.ttlMillis / 3) this.#readRenewer();
+    let age = this.renewed.ageMillis();
+    if (!this.loss && age >= this.ttlMillis / 3) {
+      this.#readRenewer();
+      age = this.renewed.ageMillis();
+    }
     if (this.loss) return 0;
-    const left = lifeMillis(this);
+    const left = lifeMillis(this, age);
     if (left <= 0) {
       this.end("expired");
       return 0;
     }
-    const age = this.renewed.ageMillis();
     const wasAtRisk = this.isAtRisk;
     this.isAtRisk = age >= (this.ttlMillis * 2) / 3;
     if (this.isAtRisk && !wasAtRisk) {

@@ -6,7 +6,7 @@ import {
   OutcomeUnknownError,
   UnavailableError,
 } from "./errors.js";
-import { Latch, waitFor, within } from "./latch.js";
+import { Deadline, Latch, waitFor, within } from "./latch.js";
 import { errorOf } from "./protocol.js";
 import { Renewer } from "./renewer.js";
 import { type Context, Session } from "./session.js";
@@ -41,25 +41,29 @@ export class Sessions {
       if (this.closed.isSet()) throw new ClientClosedError();
     };
     requireWanted();
-    const aborted = new Latch();
-    const onAbort = aborted.set.bind(aborted);
+    const stop = new Deadline(limitMillis, [this.closed]);
+    const onAbort = stop.set.bind(stop);
     signal?.addEventListener("abort", onAbort);
+    this.context.host.retain();
     try {
-      return await this.context.host.during(() =>
-        within(limitMillis, [this.closed, aborted], work),
-      );
+      return await work(stop);
     } catch (error) {
       requireWanted();
       throw error;
     } finally {
+      this.context.host.release();
+      stop.cancel();
       // Node keeps a signal of `AbortSignal.any` for as long as it has a listener.
       signal?.removeEventListener("abort", onAbort);
     }
   }
 
-  /** Checks the clocks first, because the process may have been frozen since the last call. */
-  async live(stop: Latch): Promise<Session> {
-    if (this.current?.remainingMillis()) return this.current;
+  /** Checks the clocks, because the process may have been frozen since the last call. */
+  live(): Session | undefined {
+    return this.current?.remainingMillis() ? this.current : undefined;
+  }
+
+  next(stop: Latch): Promise<Session> {
     return within(this.context.timeoutMillis, [stop], async (late) => {
       while (!this.current?.remainingMillis()) {
         if (late.isSet()) throw timedOut(this.context.peers, false);
