@@ -45,16 +45,17 @@ class HistoryRefusalsTest {
 
   @Test
   void anOlderPeerIsNamedAsTheCause() {
-    assertThat(history()).isNotZero();
+    assertThat(history("a")).isNotZero();
     assertThat(output.toString()).contains("older version", "--endpoints");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "--since=yesterday, --since is 'yesterday'",
-    "--until=2026-03-29T01:00:00, must be a time with its offset",
-    "--since=1h --until=2h, later than --until",
-    "--limit=0, --limit is 0"
+    "a --since=yesterday, --since is 'yesterday'",
+    "a --until=2026-03-29T01:00:00, must be a time with its offset",
+    "a --since=1h --until=2h, later than --until",
+    "a --limit=0, --limit is 0",
+    "'', LOCK must"
   })
   void aWrongOptionIsNamed(String options, String message) {
     assertThat(history(options.split(" "))).isEqualTo(ExitCodes.USAGE);
@@ -63,7 +64,7 @@ class HistoryRefusalsTest {
 
   private int history(String... options) {
     String endpoint = "127.0.0.1:" + olderPeer.getAddress().getPort();
-    List<String> line = new ArrayList<>(List.of("history", "deploy/prod", "-e", endpoint));
+    List<String> line = new ArrayList<>(List.of("history", "-e", endpoint));
     line.addAll(List.of(options));
     PrintWriter both = new PrintWriter(output, true);
     return Main.commandLine().setOut(both).setErr(both).execute(line.toArray(String[]::new));

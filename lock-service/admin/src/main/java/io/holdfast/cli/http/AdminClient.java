@@ -417,7 +417,7 @@ public final class AdminClient {
     try {
       return get("/v1/history/" + HttpApi.encodeName(lock) + query, LockHistory.class);
     } catch (Problem problem) {
-      if (!problem.code().equals(ErrorCode.NOT_FOUND.wireName()) || lock.isEmpty()) {
+      if (!problem.code().equals(ErrorCode.NOT_FOUND.wireName())) {
         throw problem;
       }
       throw new Problem(

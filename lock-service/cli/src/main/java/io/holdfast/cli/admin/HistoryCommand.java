@@ -3,6 +3,7 @@ package io.holdfast.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.api.Lengths;
+import io.holdfast.api.Names;
 import io.holdfast.api.Times;
 import io.holdfast.cli.common.Connection;
 import io.holdfast.cli.common.ExitCodes;
@@ -100,6 +101,10 @@ public final class HistoryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    String problem = Names.lockProblem(lock);
+    if (problem != null) {
+      throw misuse("LOCK " + problem);
+    }
     Instant now = Instant.now();
     Instant from = instant("--since", since, now);
     Instant to = instant("--until", until, now);

@@ -55,6 +55,13 @@ final class Found {
         complete.size() > shown.size()
             ? new Cursor(shown.get(shown.size() - 1), query.cursor().hint())
             : next,
-        missing.stream().filter(it -> it.reaches(query.sinceMillis())).distinct().toList());
+        missing.stream().filter(this::matters).distinct().toList());
+  }
+
+  /** Quick holds need no mention for a time that was not recorded at all, as in a new cluster. */
+  private boolean matters(Missing part) {
+    Missing all = new Missing(Missing.Reason.NOT_RECORDED, part.fromMillis(), part.untilMillis());
+    return part.reaches(query.sinceMillis())
+        && !(part.reason() == Missing.Reason.QUICK_HOLDS && missing.contains(all));
   }
 }

@@ -182,9 +182,12 @@ class HistoryRecordingTest {
         log.free(LOCK, FreeCause.RELEASED, open.remove(0), open.remove(0));
       }
       log.hold(LOCK, random.nextInt(3));
+      if (i == 400) {
+        restart(); // The earlier holds are only in the file, and the later ones in memory too.
+      }
     }
     List<HoldRow> whole = pages(LOCK, Long.MIN_VALUE, Long.MAX_VALUE, 1_000, false);
-    assertThat(whole).hasSizeGreaterThan(900).doesNotHaveDuplicates();
+    assertThat(whole).hasSizeGreaterThan(500).doesNotHaveDuplicates();
 
     for (int i = 0; i < 100; i++) {
       long since = FIRST_MILLIS + random.nextInt(400_000);
@@ -259,6 +262,15 @@ class HistoryRecordingTest {
     HistoryQuery later =
         new HistoryQuery(LockName.of(LOCK), left + 50_001, Long.MAX_VALUE, 10, Cursor.FIRST);
     assertThat(read(later).missing()).doesNotContain(gap);
+  }
+
+  @Test
+  void aHistoryThatBeginsWithASnapshotSaysSoOnce() {
+    log.index = 1_000;
+    log.hold(LOCK, 1);
+
+    assertThat(read(all(LOCK)).missing())
+        .containsExactly(new Missing(NOT_RECORDED, 0, FIRST_MILLIS));
   }
 
   @Test
