@@ -56,7 +56,7 @@ final class StallWatch {
   private long term;
   private long termNanos;
 
-  /** The term and the time of the leader's last message that was of use, or else of its first. */
+  /** Of the known leader's last message that was of use, or else of its first. */
   private long messageTerm;
 
   private long messageNanos;
@@ -139,6 +139,8 @@ final class StallWatch {
     followTerm();
     if (leads()) {
       confirm(state.commitIndex());
+    } else if (state.leader() == null) {
+      messageTerm = 0;
     }
     await(state.leader() == null ? 0 : Math.max(timedIndex(), snapshotIndex));
     if (exceedsUsualLimit()) {
