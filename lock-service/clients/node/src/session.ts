@@ -10,7 +10,7 @@ import type { Peers } from "./peers.js";
 import { errorOf, type Grant, type Message, type Request } from "./protocol.js";
 import type { Renewer } from "./renewer.js";
 import { RequestIds } from "./request-ids.js";
-import { Moment } from "./time.js";
+import { after, Moment } from "./time.js";
 
 /** A grant is read at most a few keep-alives after it was made, or else counts as older. */
 const RENEWALS_KEPT = 4;
@@ -231,6 +231,12 @@ export class Session implements Context, Renewable {
       this.#searches.ended = Math.max(this.#searches.ended, search);
     };
     const exchange = connection.sendNow({ op: "attach", session: this.id });
+    if (mustCheck) {
+      // A request can get lost between peers.
+      after(this.timeoutMillis / 4, () => {
+        if (!exchange.isSet()) this.#mustAttach = this.#mustCheck = true;
+      });
+    }
     exchange.on(() => {
       const { response } = exchange;
       if (!this.#accepts(response)) {

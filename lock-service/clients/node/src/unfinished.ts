@@ -75,13 +75,19 @@ async function end(value: Duplex, { session, terms }: Enclosing): Promise<void> 
   const fields = value as unknown as Fields;
   const isResponse = has(value, "writeHead");
   // The work on a response is complete at its `end`, and a slow reader must not keep the lock.
-  if (isResponse && value.writableEnded) return;
+  // Under HTTP/2, only its stream shows that the client has left.
+  if (isResponse && (value.writableEnded || (fields.stream as Fields | undefined)?.destroyed))
+    return;
   if (value.errored) throw value.errored;
   if (value.destroyed && !value.writableEnded) return;
   const remedy = "await pipeline(source, destination)";
   if ([process.stdout, process.stderr].some((it) => it === (value as unknown)))
     throw refusal("a standard stream", remedy);
-  const isReadable = stream.isReadable(value) === true;
+  const isWritten = (): boolean => value.writableEnded || value.listenerCount("unpipe") > 0;
+  // The work on a socket is what is sent, but a transform stalls unless its output is read.
+  const isSent =
+    value instanceof stream.Duplex && !(value instanceof stream.Transform) && isWritten();
+  const isReadable = stream.isReadable(value) === true && !isSent;
   if (isReadable && (value.readableFlowing === null || fields.locked === false)) {
     // The caller never gets it, and so can neither close it nor catch its error.
     if (has(value, "destroy")) value.on("error", () => undefined).destroy();
@@ -90,14 +96,14 @@ async function end(value: Duplex, { session, terms }: Enclosing): Promise<void> 
   // Anything else only has methods of the same names, like a pool of connections.
   if (!isReadable && fields.writableFinished === undefined && !has(value, "getWriter")) return;
   const cancelWarning = after(session.timeoutMillis, () => {
-    if (!value.writable || value.listenerCount("unpipe") > 0) return;
+    if (!value.writable || isWritten()) return;
     session.host.warn(
       `'${terms.label}' stays held until the stream that its function returned is ended; ` +
         "do not return a stream that stays open, such as a logger",
     );
   });
   try {
-    await stream.promises.finished(value, { cleanup: true });
+    await stream.promises.finished(value, { cleanup: true, ...(isSent && { readable: false }) });
   } catch (error) {
     const { code } = (error ?? {}) as Fields;
     if (!isResponse || code !== "ERR_STREAM_PREMATURE_CLOSE") throw error; // Its client has left.

@@ -234,3 +234,14 @@ test("a listener finds every lease invalid that was reported as lost with its ow
   peer.script = ({ op }) => (op === "keepAlive" ? { lost } : undefined);
   assert.equal(await isValid, false);
 });
+
+test("the search for omitted losses is repeated if it gets no response", async (t) => {
+  const peer = await FakePeer.start(t);
+  const lease = await peer.client({ ttlMillis: 3000, timeoutMillis: 2000 }).acquire("a");
+  peer.script = ({ op }) => {
+    if (op === "attach") return peer.all(op).length === 2 ? null : { holds: [] };
+    return op === "keepAlive" ? { lostOmitted: 1 } : undefined;
+  };
+  await new Promise((resolve) => (lease.signal.onabort = resolve));
+  await assert.rejects(lease.release(), { reason: "revoked" });
+});

@@ -3,7 +3,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
 import { createServer, get, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import * as http2 from "node:http2";
+import * as net from "node:net";
 import { PassThrough, Readable, Writable } from "node:stream";
 import { test } from "node:test";
 import type { Client, Lease } from "holdfast-client";
@@ -179,7 +180,7 @@ test("a response that has ended frees the lock, although its reader is slow", as
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const request = get(
-    { host: "127.0.0.1", port: (server.address() as AddressInfo).port },
+    { host: "127.0.0.1", port: (server.address() as net.AddressInfo).port },
     () => undefined,
   );
   t.after(() => [request.destroy(), server.close()]);
@@ -198,4 +199,28 @@ test("a stream that nothing ends is named as the cause of a long hold", async (t
     .client({ timeoutMillis: 2000, onWarning })
     .withLock("a", () => logger);
   assert.match(warnings.join(), /'a' stays held until the stream/);
+});
+
+test("a socket that is written to needs no reader", async (t) => {
+  const client = (await FakePeer.start(t)).client();
+  const server = net.createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const socket = net.connect((server.address() as net.AddressInfo).port, "127.0.0.1");
+  t.after(() => [socket.destroy(), server.close()]);
+  const [far] = (await once(server, "connection")) as [net.Socket];
+  await client.withLock("a", () => Readable.from("hello").pipe(socket));
+  assert.equal((await far.toArray()).join(""), "hello");
+});
+
+test("an HTTP/2 response whose client has left frees the lock", async (t) => {
+  const client = (await FakePeer.start(t)).client();
+  const server = http2.createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const caller = http2.connect(`http://127.0.0.1:${(server.address() as net.AddressInfo).port}`);
+  t.after(() => server.close());
+  caller.request();
+  const [, response] = (await once(server, "request")) as [unknown, http2.Http2ServerResponse];
+  caller.destroy();
+  await once(response, "close");
+  assert.equal(await client.withLock("a", () => response.end("late")), response);
 });
