@@ -86,9 +86,21 @@ final class LockIndex {
       return low;
     }
 
+    /** Every commit comes here, so it stops at the first event of the same lock. */
     private void add(int offset, String lock) {
       newestLocks[offset] = lock;
-      int place = placeAfter(0, other -> other.compareTo(lock) <= 0);
+      int place = 0;
+      int high = size;
+      while (place < high) {
+        int middle = (place + high) >>> 1;
+        int order = newestLocks[sorted[middle]].compareTo(lock);
+        if (order <= 0) {
+          place = middle + 1;
+        }
+        if (order >= 0) {
+          high = middle;
+        }
+      }
       System.arraycopy(sorted, place, sorted, place + 1, size++ - place);
       sorted[place] = (char) offset;
     }
