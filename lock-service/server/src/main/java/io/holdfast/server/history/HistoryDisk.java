@@ -161,7 +161,8 @@ final class HistoryDisk {
   }
 
   private HoldStore copy(HoldStore old, List<HistoryRecord> news) throws IOException {
-    try (RecordFile unused = old.file()) {
+    RecordFile replaced = old.file();
+    try (replaced) {
       store = null;
       HoldStore copy = use(disk.create(COPY));
       old.copyTo(copy, news, third() - NOTES_BYTES_MAX);
