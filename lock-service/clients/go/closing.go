@@ -139,9 +139,10 @@ func (s *session) close() error {
 		settled := (*task)(nil).start(func() error { s.periodRequests.Wait(); return nil })
 		s.awaitLocked(end, settled.done)
 		s.awaitKeepsLocked(end) // These give back what the withdrawals have found.
+		soon := time.Now().Add(time.Until(end) / 4) // Freeing the other locks matters more.
 		for _, r := range s.releases {
 			if r.atMaxHold { // The end of the session would give the hold another cause.
-				s.awaitLocked(end, r.done)
+				s.awaitLocked(soon, r.done)
 			}
 		}
 	}

@@ -157,6 +157,7 @@ class CommandLineTest {
     "a true --wait 0s,--wait",
     "a true --ttl=5s,--ttl",
     "a --wait 0s true --full,",
+    "a tar --owner=0,",
     "a -- true --wait 0s,",
     "a true -- --wait 0s,"
   })

@@ -237,6 +237,7 @@ final class JobRunner {
         .takeWhile(word -> !word.equals("--"))
         .map(word -> word.split("=", 2)[0])
         .filter(spec.optionsMap()::containsKey)
+        .filter(option -> !option.equals("--owner")) // Only a label, and usual with tar and rsync.
         .distinct()
         .forEach(
             option ->

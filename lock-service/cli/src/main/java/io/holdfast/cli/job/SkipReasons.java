@@ -1,16 +1,19 @@
 package io.holdfast.cli.job;
 
-import io.holdfast.client.HoldfastException;
 import io.holdfast.client.JobRun;
 import io.holdfast.client.LockInfo;
 import io.holdfast.client.PeriodResult;
 import io.holdfast.client.Reads;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /** Says why a command was skipped, with the owners that stood in its way. */
 final class SkipReasons {
   private static final int HOLDERS_MAX = 3;
+  private static final int READ_SECONDS = 3;
 
   private SkipReasons() {}
 
@@ -22,7 +25,7 @@ final class SkipReasons {
     int unnamed = holders.size() - HOLDERS_MAX;
     return holders.stream()
         .limit(HOLDERS_MAX)
-        .map(it -> (it.kept() ? "kept after a run of '" : "held by '") + it.owner() + "'")
+        .map(it -> (it.kept() ? "kept for '" : "held by '") + it.owner() + "'")
         .collect(
             Collectors.joining(
                 ", ", "the lock is ", unnamed > 0 ? " and " + unnamed + " more" : ""));
@@ -32,8 +35,8 @@ final class SkipReasons {
   private static List<LockInfo.Holder> holdersOf(Reads reads, String lock)
       throws InterruptedException {
     try {
-      return reads.lock(lock).holders();
-    } catch (HoldfastException unknown) {
+      return reads.lockAsync(lock).get(READ_SECONDS, TimeUnit.SECONDS).holders();
+    } catch (ExecutionException | TimeoutException unknown) {
       return List.of();
     }
   }

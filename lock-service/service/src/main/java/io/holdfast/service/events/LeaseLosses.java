@@ -49,6 +49,9 @@ final class LeaseLosses {
 
   /** Takes a hold that has ended in the current entry, by an expiry or its maximum hold time. */
   void lost(LockEvent.Freed freed) {
+    if (freed.holder().kept()) {
+      return; // Its work ended at its release, and its keeper names no client.
+    }
     endIntervalIfDue();
     if (reported == 0) {
       beganNanos = context.nowNanos();

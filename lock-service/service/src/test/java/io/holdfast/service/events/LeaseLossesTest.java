@@ -74,6 +74,16 @@ class LeaseLossesTest {
   }
 
   @Test
+  void theEndOfAKeptHoldIsNoLoss() {
+    Holder kept = new Holder(9, "main", new FencingToken(1), AcquireMode.exclusive(), 1, true);
+    LockEvent.Client keeper = new LockEvent.Client("web", "", "");
+    losses.lost(new LockEvent.Freed(0, LockName.of("a"), kept, FreeCause.HOLD_EXPIRED, keeper));
+    lose("billing", "", 1, FreeCause.EXPIRED);
+
+    assertThat(reported).extracting(LeaseLoss::cause).containsExactly(Event.Cause.SESSION_EXPIRED);
+  }
+
+  @Test
   void oneClientCannotHideTheLossesOfOthers() {
     lose("careless", "", 10_000, FreeCause.EXPIRED);
     lose("", "10.0.0.1", 10_000, FreeCause.EXPIRED);
