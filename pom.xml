@@ -752,8 +752,8 @@
                 <configuration>
                   <rules>
                     <requireMavenVersion>
-                      <version>[3.8,)</version>
-                      <message>Holdfast builds with Maven 3.8 or newer.</message>
+                      <version>[3.10,)</version>
+                      <message>Holdfast builds with Maven 3.10 or newer.</message>
                     </requireMavenVersion>
                     <requireJavaVersion>
                       <version>[17,)</version>

@@ -32,7 +32,7 @@ jobs:
           - node
           - integrations
           - core
-          - newest-jdk
+          - oldest-jdk
           - harness
           - etcd
           - docs
@@ -46,7 +46,7 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
           cache: maven
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run "${{ matrix.part }}"
       - if: always()
@@ -61,7 +61,7 @@ jobs:
             **/target/*-reports
             chaos/target/container-campaign
   verify:
-    name: mvn verify, on JDK 25 and without root
+    name: mvn verify, on JDK 17 and without root
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -71,14 +71,14 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: "25"
+          java-version: "17"
           cache: maven
       - run: .ci/run long-verify
       - name: Keep the reports
         if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: reports-jdk-25
+          name: reports-jdk-17
           path: |
             /tmp/tmp.*/my sources/**/target/*-reports
             /tmp/tmp.*/my sources/chaos/target/container-campaign

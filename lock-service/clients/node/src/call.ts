@@ -38,12 +38,7 @@ export class Call {
     this.#build = build;
   }
 
-  /**
-   * Returns a response that a retry would not change, which may be a failure. Throws at a stop.
-   *
-   * The usual path of a request awaits little, because Node 22 runs the hooks of `AsyncLocalStorage`
-   * for every promise.
-   */
+  /** Returns a response that a retry would not change, which may be a failure. Throws at a stop. */
   async send(...stops: Latch[]): Promise<Message> {
     const { peers, timeoutMillis } = this.#route;
     peers.needs++;

@@ -132,8 +132,7 @@ void suite("a blocked event loop", { concurrency: 5, timeout: 100_000 }, () => {
   test("a platform that forbids workers needs the option", async (t) => {
     const peer = await FakePeer.start(t);
     const code = `console.log(await client.withLock("a", () => "ran").catch(String));`;
-    const network = process.allowedNodeEnvironmentFlags.has("--allow-net") ? ["--allow-net"] : [];
-    const flags = ["--permission", "--allow-fs-read=*", "--no-warnings", ...network];
+    const flags = ["--permission", "--allow-fs-read=*", "--no-warnings", "--allow-net"];
     assert.match(
       (await peer.run(code, "{}", flags)).output,
       /^RefusedError: .*renewInWorker: false/,

@@ -62,7 +62,7 @@ test("a lease that is released on the loss of another is lost too", async (t) =>
   const outer = await client.acquire("a");
   await assert.rejects(
     client.withLock("b", (inner) => {
-      outer.signal.onabort = () => inner.release().catch(() => undefined);
+      outer.signal.onabort = () => void inner.release().catch(() => undefined);
       moveWallClock(t, HOUR);
     }),
     LeaseLostError,

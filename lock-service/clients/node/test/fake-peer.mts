@@ -1,6 +1,6 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { EventEmitter, once } from "node:events";
-import { createServer, type Server, type Socket } from "node:net";
+import { createServer, type Socket } from "node:net";
 import type { TestContext } from "node:test";
 import { createServer as createTlsServer, type TlsOptions } from "node:tls";
 import { Client, type ClientOptions } from "holdfast-client";
@@ -49,7 +49,7 @@ export class FakePeer {
   static async start(test: TestContext, tls?: TlsOptions): Promise<FakePeer> {
     const peer = new FakePeer(test);
     const serve = peer.#serve.bind(peer);
-    const server: Server = tls ? createTlsServer(tls, serve) : createServer(serve);
+    const server = tls ? createTlsServer(tls, serve) : createServer(serve);
     await once(server.listen(0, "127.0.0.1"), "listening");
     peer.endpoint = `127.0.0.1:${(server.address() as { port: number }).port}`;
     test.after(() => server.unref());

@@ -1,7 +1,6 @@
 // Fails if the heap of either thread or the handles grow during many pairs: node --expose-gc ageing.mts [PAIRS].
 // The callers share one signal and compete in twos, so half of the acquires can wait.
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import type { Worker } from "node:worker_threads";
 import { Client } from "holdfast-client";
@@ -12,7 +11,7 @@ const WARM_UP_PAIRS = 50_000;
 const NOISE_BYTES = 1_000_000;
 
 const pairs = Number(process.argv[2] ?? 1_000_000);
-const renewer = once(process, "worker") as Promise<[Worker]>;
+const renewer = new Promise<Worker>((resolve) => process.once("worker", resolve));
 const client = Client.fromEnvironment();
 const { signal } = new AbortController();
 
@@ -27,7 +26,7 @@ async function footprintAfter(
   await Promise.all(Array.from({ length: CALLERS }, call));
   await new Promise((resolve) => setTimeout(resolve, 1000)); // Spare connections are closed by then.
   assert.ok(gc, "start Node with --expose-gc");
-  const [worker] = await renewer;
+  const worker = await renewer;
   worker.ref();
   await (await worker.getHeapSnapshot()).toArray(); // It collects the garbage there.
   const { used_heap_size: workerHeap } = await worker.getHeapStatistics();

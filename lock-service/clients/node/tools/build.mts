@@ -7,7 +7,7 @@ const { outputFiles } = buildSync({
   bundle: true,
   format: "iife",
   platform: "node",
-  target: "node22",
+  target: "node26",
   write: false,
 });
 const source = outputFiles.map((it) => it.text).join("");

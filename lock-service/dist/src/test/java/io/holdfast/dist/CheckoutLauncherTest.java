@@ -25,7 +25,7 @@ class CheckoutLauncherTest {
     script(
         "bin/mvn",
         """
-        [ "$1" != -v ] || { echo 'Apache Maven 3.9.9'; echo "Java version: 25, runtime: $RUNTIME"; exit; }
+        [ "$1" != -v ] || { echo 'Apache Maven 3.10.3'; echo "Java version: 25, runtime: $RUNTIME"; exit; }
         classes=lock-service/server/target/classes/io/holdfast/server
         mkdir -p $classes lock-service/cli/target
         echo "commit=$(git --git-dir=.git rev-parse HEAD || echo unknown)" >$classes/version.properties
@@ -133,8 +133,8 @@ class CheckoutLauncherTest {
     script("bin/java", "echo 'java.specification.version = 1.8'");
     assertThat(run(launch)).contains("Java 1.8 is too old");
     script("bin/java", "echo 'java.specification.version = 17'");
-    script("bin/mvn", "echo 'Apache Maven 3.6.3'");
-    assertThat(run(launch)).contains("Maven 3.8 or newer", "3.6.3");
+    script("bin/mvn", "echo 'Apache Maven 3.9.16'");
+    assertThat(run(launch)).contains("Maven 3.10 or newer", "3.9.16");
   }
 
   @Test
