@@ -22,31 +22,54 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HistoryRefusalsTest {
   private final StringWriter output = new StringWriter();
   private HttpServer olderPeer;
+  private HttpServer upgradedPeer;
+  private String endpoints;
 
   @BeforeEach
   void start() throws IOException {
-    byte[] body =
-        "{\"error\":\"not-found\",\"detail\":\"no such path\"}".getBytes(StandardCharsets.UTF_8);
-    olderPeer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    olderPeer.createContext(
+    olderPeer = peer(404, "{'error':'not-found','detail':'no such path'}");
+    upgradedPeer =
+        peer(200, "{'holds':[{'token':7,'session':1,'owner':'release-7'}],'missing':[]}");
+    endpoints = address(olderPeer);
+  }
+
+  private static HttpServer peer(int status, String answer) throws IOException {
+    byte[] body = answer.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+    HttpServer peer =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    peer.createContext(
         "/",
         exchange -> {
-          exchange.sendResponseHeaders(404, body.length);
+          exchange.sendResponseHeaders(status, body.length);
           exchange.getResponseBody().write(body);
           exchange.close();
         });
-    olderPeer.start();
+    peer.start();
+    return peer;
+  }
+
+  private static String address(HttpServer peer) {
+    return "127.0.0.1:" + peer.getAddress().getPort();
   }
 
   @AfterEach
   void stop() {
     olderPeer.stop(0);
+    upgradedPeer.stop(0);
   }
 
   @Test
   void anOlderPeerIsNamedAsTheCause() {
     assertThat(history("a")).isNotZero();
     assertThat(output.toString()).contains("older version", "--endpoints");
+  }
+
+  @Test
+  void anUpgradedPeerIsAskedInstead() {
+    endpoints += "," + address(upgradedPeer);
+
+    assertThat(history("a")).isZero();
+    assertThat(output.toString()).contains("release-7");
   }
 
   @ParameterizedTest
@@ -63,8 +86,7 @@ class HistoryRefusalsTest {
   }
 
   private int history(String... options) {
-    String endpoint = "127.0.0.1:" + olderPeer.getAddress().getPort();
-    List<String> line = new ArrayList<>(List.of("history", "-e", endpoint));
+    List<String> line = new ArrayList<>(List.of("history", "-e", endpoints));
     line.addAll(List.of(options));
     PrintWriter both = new PrintWriter(output, true);
     return Main.commandLine().setOut(both).setErr(both).execute(line.toArray(String[]::new));

@@ -19,6 +19,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -414,17 +415,30 @@ public final class AdminClient {
             + (since == null ? "" : "&since=" + since)
             + (until == null ? "" : "&until=" + until)
             + (cursor == null ? "" : "&cursor=" + HttpApi.encode(cursor));
-    try {
-      return get("/v1/history/" + HttpApi.encodeName(lock) + query, LockHistory.class);
-    } catch (Problem problem) {
-      if (!problem.code().equals(ErrorCode.NOT_FOUND.wireName())) {
-        throw problem;
+    String path = "/v1/history/" + HttpApi.encodeName(lock) + query;
+    // During a rolling upgrade, the peer that answers first may not know the path.
+    List<AdminClient> peers = new ArrayList<>(List.of(this));
+    endpoints().forEach(endpoint -> peers.add(at(endpoint)));
+    for (AdminClient peer : peers) {
+      try {
+        return peer.get(path, LockHistory.class);
+      } catch (Problem problem) {
+        boolean isOlder = problem.code().equals(ErrorCode.NOT_FOUND.wireName());
+        if (!isOlder && (peer.equals(this) || problem.kind() == Problem.Kind.REFUSED)) {
+          throw problem;
+        }
       }
-      throw new Problem(
-          Problem.Kind.REFUSED,
-          "the peer runs an older version without a history of holds; pass an upgraded peer with"
-              + " --endpoints");
     }
+    throw new Problem(
+        Problem.Kind.REFUSED,
+        "the peers that respond run an older version without a history of holds; pass an upgraded"
+            + " peer with --endpoints");
+  }
+
+  /** The fields {@code firstIndex} and {@code firstTime}: where a peer's recent events begin. */
+  public ObjectNode firstEvent(String lock) throws InterruptedException {
+    String path = "/v1/recent/" + HttpApi.encodeName(lock) + "?before=1";
+    return get(path, ObjectNode.class).reply().retain("firstIndex", "firstTime");
   }
 
   /** The reply is {@link Reply.Granted}, {@link Reply.Busy} or {@link Reply.Queued}. */

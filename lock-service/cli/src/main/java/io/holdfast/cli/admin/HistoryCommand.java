@@ -114,10 +114,12 @@ public final class HistoryCommand implements Callable<Integer> {
     if (limit < 1) {
       throw misuse("--limit is " + limit + "; it must be 1 or more");
     }
-    boolean more = read(from, to);
+    AdminClient admin = connection.admin();
+    boolean more = read(admin, from, to);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       ObjectNode all = HttpApi.object().put("lock", lock).put("more", more);
+      all.setAll(admin.firstEvent(lock));
       all.putArray("holds").addAll(holds.values().stream().map(Response::body).toList());
       all.putArray("missing").addAll(missing.values());
       out.println(HttpApi.text(all));
@@ -140,8 +142,8 @@ public final class HistoryCommand implements Callable<Integer> {
   }
 
   /** Returns whether the limit has left holds out. */
-  private boolean read(@Nullable Instant from, @Nullable Instant to) throws InterruptedException {
-    AdminClient admin = connection.admin();
+  private boolean read(AdminClient admin, @Nullable Instant from, @Nullable Instant to)
+      throws InterruptedException {
     String cursor = null;
     do {
       Response<LockHistory> response = admin.history(lock, from, to, cursor);
