@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class LastingHistoryTest {
   private static final String LOCK = "deploy/prod";
-  private static final String FILE = "history-v1.log";
+  private static final String FILE = "history-v2.log";
   private static final long DEFAULT_MAX_BYTES = 128L << 20;
   private static final Duration HOUR = Duration.ofHours(1);
   private static final List<String> CAUSES =

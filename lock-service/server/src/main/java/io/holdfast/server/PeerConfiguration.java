@@ -67,7 +67,8 @@ final class PeerConfiguration {
   private HistorySettings history() {
     return new HistorySettings(
         config.get(ConfigKeys.HISTORY_MAX_BYTES),
-        2 * (snapshotLogBytes() + Shortages.DISK_BYTES_MIN));
+        2 * (snapshotLogBytes() + Shortages.DISK_BYTES_MIN),
+        Shortages.DISK_BYTES_MIN);
   }
 
   /** Where this peer keeps its data. */

@@ -2,7 +2,6 @@ package io.holdfast.server.history;
 
 import io.holdfast.service.history.HistoryPage;
 import io.holdfast.service.history.HistoryQuery;
-import io.holdfast.service.history.HistoryQuery.Cursor;
 import io.holdfast.service.history.HoldRow;
 import io.holdfast.service.history.HoldRow.Position;
 import io.holdfast.service.history.Missing;
@@ -27,7 +26,7 @@ final class Found {
   final NavigableMap<Position, HoldRow> ended = new TreeMap<>(Comparator.reverseOrder());
 
   /** Where the file's part stops; null if it has no more. */
-  @Nullable Cursor next;
+  @Nullable Position next;
 
   Found(HistoryQuery query, long index, List<HoldRow> open, List<Missing> missing) {
     this.query = query;
@@ -45,16 +44,13 @@ final class Found {
   HistoryPage page() {
     List<HoldRow> holds = new ArrayList<>(open.stream().filter(query::overlaps).toList());
     // Beyond the end of the file's part, the next page has holds between those of the memory.
-    NavigableMap<Position, HoldRow> complete =
-        next == null ? ended : ended.headMap(next.before(), true);
+    NavigableMap<Position, HoldRow> complete = next == null ? ended : ended.headMap(next, true);
     List<Position> shown = complete.keySet().stream().limit(query.max()).toList();
     shown.forEach(position -> holds.add(ended.get(position)));
     return new HistoryPage(
         index,
         holds,
-        complete.size() > shown.size()
-            ? new Cursor(shown.get(shown.size() - 1), query.cursor().hint())
-            : next,
+        complete.size() > shown.size() ? shown.get(shown.size() - 1) : next,
         missing.stream().filter(this::matters).distinct().toList());
   }
 

@@ -102,7 +102,7 @@ final class HistoryDisk {
       } catch (RecordFile.DamagedException e) {
         return step.run(repair(opened));
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       warn(e.toString());
       close();
       retryNanos = nanoTime.getAsLong() + RETRY_NANOS;
@@ -123,7 +123,7 @@ final class HistoryDisk {
 
   private HoldStore use(DiskFiles.DiskFile file) {
     close();
-    HoldStore empty = new HoldStore(new RecordFile(file));
+    HoldStore empty = new HoldStore(new RecordFile(file), third() - NOTES_BYTES_MAX);
     store = empty;
     return empty;
   }
@@ -136,7 +136,10 @@ final class HistoryDisk {
     List<HistoryRecord> news = opened.news(batch);
     long bytes = news.stream().mapToLong(RecordFile::bytesOf).sum();
     boolean fits = opened.file().size() + bytes <= 2 * third();
-    if (!hasSpaceFor(fits ? bytes : third())) {
+    boolean shrinks = // The bound was lowered.
+        opened.file().size() > 2 * third()
+            && freeBytes.getAsLong() - third() >= settings.freeBytesMinToShrink();
+    if (!shrinks && !hasSpaceFor(fits ? bytes : third())) {
       warn("the remaining free space is reserved for the log");
       return false;
     }
@@ -165,7 +168,7 @@ final class HistoryDisk {
     try (replaced) {
       store = null;
       HoldStore copy = use(disk.create(COPY));
-      old.copyTo(copy, news, third() - NOTES_BYTES_MAX);
+      old.copyTo(copy, news);
       copy.file().flush();
       copy.file().sync();
       disk.rename(COPY, RecordFile.NAME);

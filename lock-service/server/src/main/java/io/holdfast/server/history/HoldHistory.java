@@ -1,6 +1,5 @@
 package io.holdfast.server.history;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.holdfast.server.storage.DiskFiles;
 import io.holdfast.service.history.HistoryPage;
 import io.holdfast.service.history.HistoryQuery;
@@ -90,7 +89,7 @@ public final class HoldHistory implements AutoCloseable {
     diskThread.execute(disk::open);
     Future<?> unused =
         trackerThread.scheduleWithFixedDelay(
-            this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+            () -> guarded(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Takes the events of a turn. On the event loop; never blocks. */
@@ -152,7 +151,7 @@ public final class HoldHistory implements AutoCloseable {
   }
 
   private static Found begin(HistoryQuery query, boolean current, OpenHolds open) {
-    boolean first = query.cursor().equals(HistoryQuery.Cursor.FIRST);
+    boolean first = query.before().equals(HistoryQuery.FIRST);
     Found found = new Found(query, open.index(), first ? open.holds() : List.of(), List.of());
     if (first && open.more()) {
       found.missing.add(new Missing(Missing.Reason.MORE_HOLDERS));
@@ -164,8 +163,9 @@ public final class HoldHistory implements AutoCloseable {
   }
 
   private void readBoth(Found inMemory, Consumer<HistoryPage> taker) {
-    tracker.flush();
-    tracker.read(inMemory);
+    if (!guarded(tracker::flush) || !guarded(() -> tracker.read(inMemory))) {
+      inMemory.missing.add(new Missing(Missing.Reason.QUICK_HOLDS));
+    }
     CompletableFuture<Found> found = new CompletableFuture<>();
     Runnable fromDisk = () -> found.complete(disk.read(inMemory));
     Future<?> timeout =
@@ -197,11 +197,18 @@ public final class HoldHistory implements AutoCloseable {
 
   private void drain() {
     for (Runnable task = inbox.poll(); task != null; task = inbox.poll()) {
-      try {
-        task.run();
-      } catch (RuntimeException e) {
-        LOG.error("the history of holds failed; locks are not affected. Next step: report this", e);
-      }
+      guarded(task);
+    }
+  }
+
+  /** A failure, even a lack of memory, must neither cancel the ticks nor leave a reader waiting. */
+  private static boolean guarded(Runnable task) {
+    try {
+      task.run();
+      return true;
+    } catch (RuntimeException | Error e) {
+      LOG.error("the history of holds failed; locks are not affected. Next step: report this", e);
+      return false;
     }
   }
 
@@ -221,9 +228,13 @@ public final class HoldHistory implements AutoCloseable {
   /** The interrupt closes the file, so nothing is written once the directory is unlocked. */
   private static void stop(ThreadPoolExecutor thread) {
     thread.shutdown();
-    if (!Uninterruptibles.awaitTerminationUninterruptibly(
-        thread, DISK_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+    try {
+      if (!thread.awaitTermination(DISK_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+        thread.shutdownNow();
+      }
+    } catch (InterruptedException e) {
       thread.shutdownNow();
+      Thread.currentThread().interrupt();
     }
   }
 

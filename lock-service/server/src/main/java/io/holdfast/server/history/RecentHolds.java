@@ -67,7 +67,7 @@ final class RecentHolds {
     while (latestFirst.hasNext() && found.ended.size() <= query.max()) {
       Ended ended = latestFirst.next();
       Position position = ended.end().position();
-      if (position.compareTo(query.cursor().before()) < 0 && query.overlaps(ended.hold())) {
+      if (position.compareTo(query.before()) < 0 && query.overlaps(ended.hold())) {
         found.ended.put(position, ended.hold());
       }
     }

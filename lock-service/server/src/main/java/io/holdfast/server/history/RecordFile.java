@@ -5,6 +5,7 @@ import io.holdfast.raft.wire.WireReader;
 import io.holdfast.raft.wire.WireWriter;
 import io.holdfast.server.history.HistoryRecord.OfLock;
 import io.holdfast.server.storage.DiskFiles.DiskFile;
+import io.holdfast.server.storage.DiskFiles.UnreadableException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,11 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordFile implements Closeable {
   /** The name has the version of the format, so no release misreads the file of another. */
-  static final String NAME = "history-v1.log";
+  static final String NAME = "history-v2.log";
 
   static final int NONE = -1;
 
-  private static final int BUCKETS = 1 << 17;
+  static final int BUCKETS = 1 << 17;
+
+  private static final int PAGE_BYTES = 4_096;
   private static final int HEADER_BYTES = 10;
   private static final int FRAME_BYTES_MAX = 2_560;
   private static final int BUFFER_BYTES = 64 << 10;
@@ -71,6 +74,10 @@ final class RecordFile implements Closeable {
     return HEADER_BYTES + encode(record).length;
   }
 
+  static int bucketOf(String lock) {
+    return Shares.hash(lock, BUCKETS);
+  }
+
   int size() {
     return written + buffer.position();
   }
@@ -79,7 +86,7 @@ final class RecordFile implements Closeable {
    * Reads all valid frames, the oldest first. The next append goes behind the last of them, over
    * whatever a crash has left of a write.
    *
-   * @return whether there are invalid bytes before a valid frame
+   * @return whether there are unreadable bytes, or invalid ones before a valid frame
    */
   boolean load(Visitor visitor) throws IOException {
     boolean damaged = false;
@@ -88,7 +95,9 @@ final class RecordFile implements Closeable {
     written = 0;
     for (int offset = 0; offset < end; ) {
       if (window.remaining() < FRAME_BYTES_MAX && offset + (long) window.remaining() < end) {
-        window.clear().limit(file.read(offset, window.array(), 0, BUFFER_BYTES));
+        int length = (int) Math.min(BUFFER_BYTES, end - offset);
+        damaged |= !readOrZero(offset, window.array(), length);
+        window.clear().limit(length);
       }
       Frame frame = parse(window, offset);
       if (frame != null) {
@@ -135,22 +144,18 @@ final class RecordFile implements Closeable {
 
   /** The offset of the newest frame that may be of this lock, or {@link #NONE}. */
   int newestOf(String lock) {
-    return newest[Shares.hash(lock, BUCKETS)];
+    return newest[bucketOf(lock)];
   }
 
   /** The frame that an offset from this file points to. */
   Frame read(int offset) throws IOException {
-    Frame frame = find(offset);
+    byte[] bytes = new byte[FRAME_BYTES_MAX];
+    readOrZero(offset, bytes, bytes.length);
+    Frame frame = parse(ByteBuffer.wrap(bytes), offset);
     if (frame == null) {
       throw new DamagedException(offset);
     }
     return frame;
-  }
-
-  /** The frame at any offset, if there is one. */
-  @Nullable Frame find(int offset) throws IOException {
-    byte[] bytes = new byte[FRAME_BYTES_MAX];
-    return parse(ByteBuffer.wrap(bytes, 0, file.read(offset, bytes, 0, bytes.length)), offset);
   }
 
   @Override
@@ -158,12 +163,33 @@ final class RecordFile implements Closeable {
     file.close();
   }
 
+  /** Pages that the disk fails to deliver twice read as zeros. Returns whether there were none. */
+  private boolean readOrZero(long offset, byte[] into, int length) throws IOException {
+    try {
+      Arrays.fill(into, file.read(offset, into, 0, length), length, (byte) 0);
+      return true;
+    } catch (UnreadableException somewhere) {
+      boolean whole = true;
+      for (int at = 0; at < length; ) {
+        int part = (int) Math.min(length - at, PAGE_BYTES - (offset + at) % PAGE_BYTES);
+        try {
+          Arrays.fill(into, at + file.read(offset + at, into, at, part), at + part, (byte) 0);
+        } catch (UnreadableException here) {
+          Arrays.fill(into, at, at + part, (byte) 0);
+          whole = false;
+        }
+        at += part;
+      }
+      return whole;
+    }
+  }
+
   /** Makes the record the newest of its bucket, and returns the offset of the one before. */
   private int link(HistoryRecord record, int offset) {
     if (!(record instanceof OfLock ofLock)) {
       return NONE;
     }
-    int bucket = Shares.hash(ofLock.lock(), BUCKETS);
+    int bucket = bucketOf(ofLock.lock());
     int previous = newest[bucket];
     newest[bucket] = offset;
     return previous;

@@ -320,7 +320,7 @@ public final class FakePeer implements PeerPort, AutoCloseable {
         new HistoryPage(
             9,
             List.of(hold),
-            new HistoryQuery.Cursor(position, 64),
+            position,
             List.of(new Missing(Missing.Reason.NOT_RECORDED, 100, 200))));
     return true;
   }

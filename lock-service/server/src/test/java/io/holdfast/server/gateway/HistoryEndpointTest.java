@@ -36,7 +36,7 @@ class HistoryEndpointTest {
               {"lock":"orders/42","index":9,"holds":[{"token":5,"session":3,"owner":"jo",
               "client":"web-1","mode":"shared","cached":true,"kept":true,"grantedIndex":4,
               "grantedAt":"1970-01-01T00:00:01Z","waitedMillis":20,"endedIndex":9,
-              "endedAt":"1970-01-01T00:00:02Z","cause":"max-hold"}],"next":"9-0-64","missing":[
+              "endedAt":"1970-01-01T00:00:02Z","cause":"max-hold"}],"next":"9-0","missing":[
               {"reason":"not-recorded","from":"1970-01-01T00:00:00.100Z",
               "until":"1970-01-01T00:00:00.200Z","message":"Holds that ended from\s
               1970-01-01T00:00:00.100Z to 1970-01-01T00:00:00.200Z may be missing: this peer did\s
@@ -56,7 +56,7 @@ class HistoryEndpointTest {
             "a?max=0", "max",
             "a?max=1001", "max",
             "a?cursor=", "cursor",
-            "a?cursor=1-1-9999999999", "cursor");
+            "a?cursor=1-9999999999", "cursor");
     try (GatewayHarness harness = GatewayHarness.open()) {
       for (Map.Entry<String, String> bad : fields.entrySet()) {
         HttpResponse<String> response = harness.get("/v1/history/" + bad.getKey());

@@ -36,7 +36,7 @@ class HistoryFormatTest {
           ended("backup", 5, LockMode.EXCLUSIVE, Cause.FORCED),
           new HistoryRecord.Gap(true, TIME, TIME + 1),
           new HistoryRecord.Evicted(Shares.of("orders/1"), TIME),
-          new HistoryRecord.Evicted(Shares.of("backup"), TIME),
+          new HistoryRecord.Evicted(Shares.of("backup7-a"), TIME),
           new HistoryRecord.Progress(99, TIME + 9_000, -5));
 
   @Test

@@ -15,12 +15,13 @@ import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.command.LockEvent;
 import io.holdfast.locks.command.LockEvent.FreeCause;
 import io.holdfast.locks.command.LockName;
+import io.holdfast.server.storage.DiskFiles;
 import io.holdfast.server.storage.testing.SimulatedDisk;
 import io.holdfast.service.history.HistoryPage;
 import io.holdfast.service.history.HistoryQuery;
-import io.holdfast.service.history.HistoryQuery.Cursor;
 import io.holdfast.service.history.HoldFeed.Slice;
 import io.holdfast.service.history.HoldRow;
+import io.holdfast.service.history.HoldRow.Position;
 import io.holdfast.service.history.Missing;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,11 +33,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** From events to pages, without the threads, on a simulated disk. */
 class HistoryRecordingTest {
-  private static final HistorySettings SMALL = new HistorySettings(1 << 20, 1 << 20);
+  private static final HistorySettings SMALL = new HistorySettings(1 << 20, 100 << 20, 1 << 20);
   private static final String LOCK = "deploy/prod";
 
   private final List<Slice> slices = new ArrayList<>();
@@ -44,6 +46,7 @@ class HistoryRecordingTest {
   private SimulatedDisk files = new SimulatedDisk();
   private long freeBytes = Long.MAX_VALUE;
   private long nowNanos;
+  private HistorySettings settings = SMALL;
   private HistoryDisk disk = newDisk();
   private HoldTracker tracker = new HoldTracker(disk::write);
 
@@ -110,11 +113,18 @@ class HistoryRecordingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"orders/%d", "order-%d", "orders"})
-  void otherNamesDisplaceNoDeploymentOnDiskOrInMemory(String names) {
+  @CsvSource({
+    "deploy/prod, orders/%d",
+    "deploy/prod, order-%d",
+    "deploy/prod, orders",
+    "team1/deploy, team2/%d",
+    "deploy, order-%d",
+    "deploy, order-%x"
+  })
+  void otherNamesDisplaceNoDeploymentOnDiskOrInMemory(String deploy, String names) {
     List<Long> deployments = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
-      deployments.add(0, log.hold(LOCK, i % 2 == 0 ? 5 : 5_000));
+      deployments.add(0, log.hold(deploy, i % 2 == 0 ? 5 : 5_000));
     }
     long[] peakBytes = {0};
     files.observe(unused -> peakBytes[0] = Math.max(peakBytes[0], files.totalBytes()));
@@ -123,12 +133,12 @@ class HistoryRecordingTest {
       log.hold(names.formatted(i), 1_000);
     }
 
-    assertThat(tokens(LOCK)).isEqualTo(deployments);
-    assertThat(reasons(LOCK)).isEmpty();
+    assertThat(tokens(deploy)).isEqualTo(deployments);
+    assertThat(reasons(deploy)).isEmpty();
     assertThat(peakBytes[0]).isBetween(SMALL.bytesMax() * 3 / 4, SMALL.bytesMax());
     restart();
-    assertThat(tokens(LOCK)).hasSize(10);
-    assertThat(reasons(LOCK)).doesNotContain(EVICTED);
+    assertThat(tokens(deploy)).hasSize(10);
+    assertThat(reasons(deploy)).doesNotContain(EVICTED);
     assertThat(reasons(names.formatted(0))).contains(EVICTED);
     assertThat(tokens(names.formatted(0))).doesNotContain(deployments.get(0) + 2);
     assertThat(tokens(names.formatted(29_999))).contains(log.index - 1);
@@ -163,10 +173,10 @@ class HistoryRecordingTest {
 
     assertThat(tokens(LOCK)).hasSize(1);
     assertThat(reads.getAndSet(0)).isLessThan(5);
-    assertThat(pages("busy", Long.MIN_VALUE, Long.MAX_VALUE, 100, false)).hasSize(3_000);
-    assertThat(reads.getAndSet(0)).isLessThan(3_200);
-    assertThat(pages("busy", hourAgo, Long.MAX_VALUE, 1_000, false)).hasSize(1_801);
-    assertThat(reads.get()).isLessThan(1_900);
+    assertThat(pages("busy", Long.MIN_VALUE, Long.MAX_VALUE, 100)).hasSize(3_000);
+    assertThat(reads.getAndSet(0)).isLessThan(3_100 + 30 * HoldStore.SEEK_INTERVAL);
+    assertThat(pages("busy", hourAgo, Long.MAX_VALUE, 1_000)).hasSize(1_801);
+    assertThat(reads.get()).isLessThan(1_900 + HoldStore.SEEK_INTERVAL);
   }
 
   @Test
@@ -186,13 +196,13 @@ class HistoryRecordingTest {
         restart(); // The earlier holds are only in the file, and the later ones in memory too.
       }
     }
-    List<HoldRow> whole = pages(LOCK, Long.MIN_VALUE, Long.MAX_VALUE, 1_000, false);
+    List<HoldRow> whole = pages(LOCK, Long.MIN_VALUE, Long.MAX_VALUE, 1_000);
     assertThat(whole).hasSizeGreaterThan(500).doesNotHaveDuplicates();
 
     for (int i = 0; i < 100; i++) {
       long since = FIRST_MILLIS + random.nextInt(400_000);
       long until = since + random.nextInt(100_000);
-      assertThat(pages(LOCK, since, until, 1 + random.nextInt(30), i % 2 == 0))
+      assertThat(pages(LOCK, since, until, 1 + random.nextInt(30)))
           .isEqualTo(
               whole.stream()
                   .filter(it -> it.start().millis() <= until && it.end().millis() >= since)
@@ -208,12 +218,10 @@ class HistoryRecordingTest {
     }
 
     HistoryPage page =
-        read(new HistoryQuery(LockName.of(LOCK), 0, FIRST_MILLIS, 100, Cursor.FIRST));
+        read(new HistoryQuery(LockName.of(LOCK), 0, FIRST_MILLIS, 100, HistoryQuery.FIRST));
 
     assertThat(page.holds()).isEmpty();
-    assertThat(pages(LOCK, 0, FIRST_MILLIS, 100, false))
-        .extracting(HoldRow::token)
-        .containsExactly(first);
+    assertThat(pages(LOCK, 0, FIRST_MILLIS, 100)).extracting(HoldRow::token).containsExactly(first);
   }
 
   @ParameterizedTest
@@ -260,7 +268,7 @@ class HistoryRecordingTest {
             "Holds that ended from 2027-01-15T08:00:01Z to 2027-01-15T08:00:51Z may be missing:"
                 + " this peer did not record them.");
     HistoryQuery later =
-        new HistoryQuery(LockName.of(LOCK), left + 50_001, Long.MAX_VALUE, 10, Cursor.FIRST);
+        new HistoryQuery(LockName.of(LOCK), left + 50_001, Long.MAX_VALUE, 10, HistoryQuery.FIRST);
     assertThat(read(later).missing()).doesNotContain(gap);
   }
 
@@ -359,6 +367,8 @@ class HistoryRecordingTest {
 
   @Test
   void aStartThatTheMemoryHasDroppedComesFromTheFile() {
+    settings = HistorySettings.DEFAULT;
+    restart();
     long token = log.grant(LOCK);
     for (int i = 0; i <= 2 * HoldTracker.TRACKED_MAX; i++) {
       log.grant("orders/" + i);
@@ -367,6 +377,138 @@ class HistoryRecordingTest {
     log.free(LOCK, FreeCause.RELEASED, token);
 
     assertThat(read(all(LOCK)).holds().get(0).start().millis()).isEqualTo(FIRST_MILLIS);
+  }
+
+  @Test
+  void noPageReadsFarForAnOldCursorOrForABusyLockInItsBucket() {
+    settings = HistorySettings.DEFAULT;
+    restart();
+    String busy =
+        IntStream.iterate(0, it -> it + 1)
+            .mapToObj(it -> "orders/" + it)
+            .filter(it -> RecordFile.bucketOf(it) == RecordFile.bucketOf(LOCK))
+            .findFirst()
+            .orElseThrow();
+    long quiet = log.hold(LOCK, 1_000);
+    long oldest = log.hold(busy, 1_000);
+    Position cursor = new Position(log.index + 1, 0);
+    for (int i = 0; i < 3 * HoldStore.STEPS_MAX; i++) {
+      log.hold(busy, 1_000);
+    }
+    restart();
+    disk.open();
+    AtomicInteger reads = new AtomicInteger();
+    files.observeReads((name, offset, length) -> reads.incrementAndGet());
+
+    HistoryPage old = read(new HistoryQuery(LockName.of(busy), 0, Long.MAX_VALUE, 10, cursor));
+    assertThat(old.holds()).extracting(HoldRow::token).containsExactly(oldest);
+    assertThat(reads.getAndSet(0)).isLessThan(HoldStore.SEEK_INTERVAL + 5);
+    assertThat(read(all(LOCK)).next()).isNotNull();
+    assertThat(reads.get()).isLessThan(HoldStore.STEPS_MAX + 5);
+    assertThat(pages(LOCK, 0, Long.MAX_VALUE, 10))
+        .extracting(HoldRow::token)
+        .containsExactly(quiet);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"orders/%d", "orders/leader"})
+  void anOpenHoldKeepsItsStartWhileItsSegmentIsEvicted(String names) {
+    long token = log.grant("orders/leader");
+    pass(1);
+    for (int i = 0; i < 15_000; i++) {
+      log.hold(names.formatted(i), 1_000);
+    }
+    restart();
+
+    log.free("orders/leader", FreeCause.RELEASED, token);
+
+    assertThat(reasons("orders/leader")).contains(EVICTED);
+    assertThat(read(all("orders/leader")).holds().get(0).start().millis()).isEqualTo(FIRST_MILLIS);
+  }
+
+  @Test
+  void theStartsOfAllOpenHoldsOfAPageTakeOneSearch() {
+    List<HoldRow> open = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      open.add(HoldRow.of(ScriptedLog.holder(log.grant(LOCK)), ""));
+    }
+    for (int i = 0; i < 4_000; i++) {
+      log.grant("orders/" + i); // More than the store keeps in memory.
+    }
+    pass(1);
+    restart();
+    disk.open();
+    AtomicInteger reads = new AtomicInteger();
+    files.observeReads((name, offset, length) -> reads.incrementAndGet());
+
+    assertThat(read(all(LOCK), open.toArray(HoldRow[]::new)).holds())
+        .hasSize(100)
+        .allMatch(it -> it.start().millis() == FIRST_MILLIS);
+    assertThat(reads.get()).isBetween(100, 250);
+  }
+
+  @Test
+  void aSharedHolderKeepsItsStartBehindManyHoldsOfItsLock() {
+    settings = HistorySettings.DEFAULT;
+    restart();
+    long token = log.grant(LOCK);
+    pass(1);
+    for (int i = 0; i < HoldStore.STEPS_MAX + 10; i++) {
+      log.hold(LOCK, 1_000);
+    }
+    restart();
+
+    log.free(LOCK, FreeCause.RELEASED, token);
+
+    assertThat(read(all(LOCK)).holds().get(0).start().millis()).isEqualTo(FIRST_MILLIS);
+  }
+
+  @Test
+  void aLoweredBoundFreesSpaceOnATightDisk() {
+    settings = HistorySettings.DEFAULT;
+    restart();
+    for (int i = 0; i < 20_000; i++) {
+      log.hold(LOCK, 1_000);
+    }
+    settings = SMALL;
+    restart();
+    assertThat(files.totalBytes()).isGreaterThan(SMALL.bytesMax());
+    freeBytes = SMALL.freeBytesMinToShrink();
+    log.entry();
+    tracker.flush();
+    assertThat(files.totalBytes()).as("without space for a copy").isGreaterThan(SMALL.bytesMax());
+    freeBytes = SMALL.freeBytesMin() / 2;
+
+    log.entry();
+    tracker.flush();
+
+    assertThat(files.totalBytes()).isLessThan(SMALL.bytesMax() / 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anUnreadableSectorCostsOnlyItsHolds(boolean whileOpen) {
+    for (int i = 0; i < 500; i++) {
+      log.hold(LOCK, 1_000);
+    }
+    restart();
+    if (whileOpen) {
+      disk.open();
+    }
+    int sound = files.count(SimulatedDisk.Operation.RENAME);
+    files.observeReads(
+        (name, offset, length) -> {
+          boolean isOldFile = files.count(SimulatedDisk.Operation.RENAME) == sound;
+          if (isOldFile && offset <= 10_000 && offset + length > 10_000) {
+            throw new DiskFiles.UnreadableException(new IOException("planted"));
+          }
+        });
+
+    assertThat(tokens(LOCK)).hasSizeBetween(400, 499);
+    long later = log.hold(LOCK, 1_000);
+    restart();
+    assertThat(tokens(LOCK)).startsWith(later);
+    assertThat(reasons(LOCK)).contains(DAMAGED).doesNotContain(UNREADABLE);
   }
 
   private LockEvent queued(long number) {
@@ -390,7 +532,7 @@ class HistoryRecordingTest {
   }
 
   private HistoryDisk newDisk() {
-    return new HistoryDisk(files, SMALL, () -> freeBytes, () -> nowNanos);
+    return new HistoryDisk(files, settings, () -> freeBytes, () -> nowNanos);
   }
 
   /** As after a snapshot: nothing is replayed unless the test does it. */
@@ -407,14 +549,10 @@ class HistoryRecordingTest {
     return disk.read(found).page();
   }
 
-  /**
-   * @param foreign whether the cursors have the hints of another peer
-   */
-  private List<HoldRow> pages(String lock, long since, long until, int max, boolean foreign) {
+  private List<HoldRow> pages(String lock, long since, long until, int max) {
     List<HoldRow> holds = new ArrayList<>();
-    for (Cursor cursor = Cursor.FIRST; cursor != null; ) {
-      Cursor sent = foreign ? new Cursor(cursor.before(), 37 * holds.size()) : cursor;
-      HistoryPage page = read(new HistoryQuery(LockName.of(lock), since, until, max, sent));
+    for (Position cursor = HistoryQuery.FIRST; cursor != null; ) {
+      HistoryPage page = read(new HistoryQuery(LockName.of(lock), since, until, max, cursor));
       assertThat(page.holds()).hasSizeLessThanOrEqualTo(max);
       holds.addAll(page.holds());
       cursor = page.next();

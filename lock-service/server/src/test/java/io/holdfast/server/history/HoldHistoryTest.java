@@ -11,13 +11,17 @@ import io.holdfast.server.storage.testing.SimulatedDisk;
 import io.holdfast.service.history.HistoryPage;
 import io.holdfast.service.history.HistoryQuery;
 import io.holdfast.service.history.HoldFeed.OpenHolds;
+import io.holdfast.service.history.HoldFeed.Slice;
+import io.holdfast.service.history.HoldFeed.Timed;
 import io.holdfast.service.history.HoldRow;
 import io.holdfast.service.history.Missing;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +82,32 @@ class HoldHistoryTest {
   }
 
   @Test
+  void anErrorInTheTrackerCostsOnlyItsEvents() {
+    AtomicInteger writes = new AtomicInteger();
+    files.observe(it -> writes.addAndGet(it == SimulatedDisk.Operation.WRITE ? 1 : 0));
+    history.start();
+    List<Timed> failing =
+        new AbstractList<>() {
+          @Override
+          public Timed get(int index) {
+            throw new OutOfMemoryError("planted");
+          }
+
+          @Override
+          public int size() {
+            return 1;
+          }
+        };
+    history.record(new Slice(0, ++log.index, log.founding, failing));
+    long token = log.hold("a", 1_000);
+
+    await("a tick's write").until(() -> writes.get() > 0);
+    HistoryPage page = read("a").join();
+    assertThat(page.holds()).extracting(HoldRow::token).containsExactly(token);
+    assertThat(page.missing()).extracting(Missing::reason).contains(Missing.Reason.NOT_RECORDED);
+  }
+
+  @Test
   void aStopWritesWhatIsLeftWithTheStartOfEveryOpenHold() {
     history.start();
     log.free("a", FreeCause.FORCED, log.grant("a"));
@@ -97,6 +127,7 @@ class HoldHistoryTest {
         Map.of(
             "HOLDS_MAX", HistoryQuery.HOLDS_MAX,
             "STEPS_MAX", HoldStore.STEPS_MAX,
+            "OPEN_BYTES_MAX", HoldStore.OPEN_BYTES_MAX,
             "READERS_MAX", HoldHistory.READERS_MAX,
             "DISK_MILLIS_MAX", HoldHistory.DISK_MILLIS_MAX,
             "BYTES_MAX", RecentHolds.BYTES_MAX,

@@ -31,7 +31,7 @@ final class ScriptedLog {
 
   static HistoryQuery all(String lock) {
     return new HistoryQuery(
-        LockName.of(lock), Long.MIN_VALUE, Long.MAX_VALUE, 1_000, HistoryQuery.Cursor.FIRST);
+        LockName.of(lock), Long.MIN_VALUE, Long.MAX_VALUE, 1_000, HistoryQuery.FIRST);
   }
 
   static RequestRef request(long number) {

@@ -1,6 +1,6 @@
 package io.holdfast.service.history;
 
-import io.holdfast.service.history.HistoryQuery.Cursor;
+import io.holdfast.service.history.HoldRow.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,4 +13,4 @@ import org.jspecify.annotations.Nullable;
  * @param next null on the last page
  */
 public record HistoryPage(
-    long index, List<HoldRow> holds, @Nullable Cursor next, List<Missing> missing) {}
+    long index, List<HoldRow> holds, @Nullable Position next, List<Missing> missing) {}

@@ -5,8 +5,8 @@ import io.holdfast.api.Names;
 import io.holdfast.locks.command.LockName;
 import io.holdfast.service.history.HistoryPage;
 import io.holdfast.service.history.HistoryQuery;
-import io.holdfast.service.history.HistoryQuery.Cursor;
 import io.holdfast.service.history.HoldRow;
+import io.holdfast.service.history.HoldRow.Position;
 import io.holdfast.service.history.Missing;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The request and the response of {@code GET /v1/history/{lock}}. */
 final class HistoryJson {
-  private static final Pattern CURSOR = Pattern.compile("(\\d{1,19})-(\\d{1,10})-(\\d{1,10})");
+  private static final Pattern CURSOR = Pattern.compile("(\\d{1,19})-(\\d{1,10})");
 
   private HistoryJson() {}
 
@@ -51,10 +51,9 @@ final class HistoryJson {
             write(json, hold);
           }
           json.writeEndArray();
-          Cursor next = page.next();
+          Position next = page.next();
           if (next != null) {
-            json.writeStringField(
-                "next", next.before().index() + "-" + next.before().ordinal() + "-" + next.hint());
+            json.writeStringField("next", next.index() + "-" + next.ordinal());
           }
           json.writeArrayFieldStart("missing");
           for (Missing missing : page.missing()) {
@@ -83,16 +82,14 @@ final class HistoryJson {
     return max;
   }
 
-  private static Cursor cursor(@Nullable String text) {
+  private static Position cursor(@Nullable String text) {
     if (text == null) {
-      return Cursor.FIRST;
+      return HistoryQuery.FIRST;
     }
     Matcher parts = CURSOR.matcher(text);
     try {
       if (parts.matches()) {
-        return new Cursor(
-            new HoldRow.Position(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2))),
-            Integer.parseInt(parts.group(3)));
+        return new Position(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2)));
       }
     } catch (NumberFormatException tooLarge) {
       // It is refused like any other text that no peer has sent.
