@@ -3,7 +3,6 @@ package io.holdfast.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import io.holdfast.cli.cluster.PeerProcess;
 import io.holdfast.client.JobPeriod;
@@ -17,7 +16,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +46,9 @@ class ConsoleFailuresTest extends ConsoleFixture {
         dynamicTest("every page fits every width, for every principal", this::everyPageFits),
         dynamicTest("a page reads again after a gap in its watch", this::gapInTheWatch),
         dynamicTest("a lock's page misses nothing when its peer is killed", this::killedPeer),
-        dynamicTest("nothing is green while the peers hang", this::hangingPeers));
+        dynamicTest("nothing is green while the peers hang", this::hangingPeers),
+        dynamicTest(
+            "a page says that there is no leader, however long that takes", this::noLeader));
   }
 
   private void removedPrincipal() throws Exception {
@@ -186,11 +186,11 @@ class ConsoleFailuresTest extends ConsoleFixture {
     go("#/cluster");
     browser.await(GREEN + " === 4");
     try {
-      AtomicReference<Route> second = new AtomicReference<>();
-      browser.page().route("**/v1/members", second::set, new Page.RouteOptions().setTimes(1));
-      browser.page().waitForCondition(() -> second.get() != null);
+      List<Route> ofPageAndHeader = new ArrayList<>();
+      browser.page().route("**/v1/members", ofPageAndHeader::add);
+      browser.page().waitForCondition(() -> ofPageAndHeader.size() == 2);
       signalAll("STOP");
-      second.get().resume();
+      browser.page().unrouteAll();
       browser.await(text("main") + ".includes('Waiting for a response')");
       browser.await(GREEN + " === 0");
       browser.await(
@@ -202,6 +202,22 @@ class ConsoleFailuresTest extends ConsoleFixture {
       signalAll("CONT");
     }
     browser.await(GREEN + " === 4");
+  }
+
+  /** Each read first waits for the two other peers, so its data is outdated when it arrives. */
+  private void noLeader() throws Exception {
+    browser.visit(address(1), WIDTH, HEIGHT);
+    go("#/lock/deploy");
+    browser.await(text(".health") + " === 'All peers healthy'");
+    try {
+      cluster.peer(2).orElseThrow().signal("STOP");
+      cluster.peer(3).orElseThrow().signal("STOP");
+      browser.await(text("main .outdated") + ".match(/^No leader[^]*Showing data from/) !== null");
+      assertThat(browser.evaluate(text(".headline"))).contains("(C)");
+      browser.screenshot(Path.of("target", "console", "no-leader.png"));
+    } finally {
+      signalAll("CONT");
+    }
   }
 
   private void signalAll(String signal) throws Exception {

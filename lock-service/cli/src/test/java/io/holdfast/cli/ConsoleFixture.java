@@ -30,6 +30,9 @@ abstract class ConsoleFixture {
   /** Its principal reads the prefixes {@code billing/} and {@code nightly/}, and nothing else. */
   static final String TEAM_TOKEN = "T3am";
 
+  /** Its principal may read nothing. */
+  static final String WRITER_TOKEN = "Wr1ter";
+
   static final String ADMIN =
       """
       {"name": "jo", "tokenSha256": ["%s"],
@@ -40,6 +43,11 @@ abstract class ConsoleFixture {
       {"name": "billing", "tokenSha256": ["%s"], "permissions": [
        {"prefix": "nightly/", "allow": ["read"]}, {"prefix": "billing/", "allow": ["read"]}]}"""
           .formatted(Principals.hash(TEAM_TOKEN));
+  private static final String WRITER =
+      """
+      {"name": "writer", "tokenSha256": ["%s"],
+       "permissions": [{"prefix": "", "allow": ["acquire"]}]}"""
+          .formatted(Principals.hash(WRITER_TOKEN));
 
   @TempDir Path folder;
   LocalCluster cluster;
@@ -52,7 +60,8 @@ abstract class ConsoleFixture {
         ClusterPlan.onFreePorts("console", folder.resolve("data"), 3)
             .with(
                 List.of(
-                    "auth.enabled = true", "auth.principals-file = " + principals(ADMIN, TEAM)));
+                    "auth.enabled = true",
+                    "auth.principals-file = " + principals(ADMIN, TEAM, WRITER)));
     cluster = new LocalCluster(plan, List.of("-XX:TieredStopAtLevel=1"));
     cluster.startAll();
     browser = Browser.start();
@@ -106,16 +115,12 @@ abstract class ConsoleFixture {
     browser.await("document.querySelector('#top nav') !== null");
   }
 
-  /** Opens a page, and waits until the former one is gone. */
+  /** Opens a page, and waits until it has replaced the former one, and so taken the focus. */
   void go(String place) {
-    browser.evaluate(
-        """
-        new Promise((done) => {
-          if (location.hash === '%1$s') return done();
-          addEventListener('hashchange', () => setTimeout(done), { once: true });
-          location.hash = '%1$s';
-        })"""
-            .formatted(place));
+    if (!browser.evaluate("location.hash").equals(place)) {
+      browser.evaluate("(document.activeElement.blur(), location.hash = '" + place + "')");
+      browser.await("document.activeElement.id === 'main'");
+    }
   }
 
   /** Makes the page believe that its tab is hidden or shown. A headless tab is always shown. */

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Response;
+import com.microsoft.playwright.Route;
+import com.microsoft.playwright.Route.FulfillOptions;
 import io.holdfast.api.Limits;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.http.HttpApi;
@@ -30,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.ZipFile;
@@ -73,16 +77,22 @@ class ConsoleTest extends ConsoleFixture {
         dynamicTest("names are text, whatever they hold", this::hostileNames),
         dynamicTest("a stuck lock among thousands is found and freed", this::freeStuckLock),
         dynamicTest("a forced release revokes what was shown, once", this::forceByToken),
+        dynamicTest("a retry without a token spares the successor", this::forceWithoutToken),
         dynamicTest("a session is ended", this::endSession),
         dynamicTest("a silent client is not said to be alive", this::silentClient),
         dynamicTest("a cached lock is not said to be in use", this::cachedLock),
         dynamicTest("jobs are listed, and one is reset", this::jobs),
         dynamicTest("a kept lock shows its client and its end", this::keptLock),
         dynamicTest("every holder of a shared lock is explained", this::sharedLock),
+        dynamicTest("a deadlock is found behind many holders", this::sharedDeadlock),
         dynamicTest("a hidden tab misses nothing, and invents no wait", this::hiddenTab),
         dynamicTest("the history has the command's rows, page by page", this::historyPages),
+        dynamicTest("a history says what it lacks", this::incompleteHistory),
+        dynamicTest("a slow history delays nothing, and keeps ranges apart", this::slowHistory),
+        dynamicTest("a range that is over is not searched at each event", this::settledHistory),
         dynamicTest("addresses and Back lead where they say", this::addresses),
         dynamicTest("a principal with prefixes is never refused", this::prefixes),
+        dynamicTest("the next principal sees nothing of a search", this::searchAfterSignOut),
         dynamicTest("every peer's build is shown", this::builds),
         dynamicTest("another peer leads", this::handLeadershipOver),
         dynamicTest("a peer is added and removed", this::changeMembers),
@@ -287,6 +297,47 @@ class ConsoleTest extends ConsoleFixture {
     }
   }
 
+  /** The cluster refuses tokens as it does with an older peer, and the first attempt is lost. */
+  private void forceWithoutToken() throws Exception {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    FulfillOptions refusal = new FulfillOptions().setStatus(400).setBody("{\"field\": \"token\"}");
+    browser
+        .page()
+        .route(
+            "**/force-release*",
+            route -> {
+              if (route.request().postData().contains("token")) {
+                route.fulfill(refusal);
+              } else if (isFirst.getAndSet(false)) {
+                route.abort();
+              } else {
+                route.resume();
+              }
+            });
+    try (Session session = client.newSession()) {
+      Lease first = session.lock("mixed").owner("first").acquire();
+      go("#/lock/mixed");
+      beginForce("mixed");
+      click("dialog .danger");
+      browser.await(text("dialog") + ".includes('The outcome is unknown')");
+      first.release();
+      Lease second = session.lock("mixed").owner("second").acquire();
+      click("dialog .danger");
+      browser.await("!" + text("dialog") + ".match(/Working|outcome is unknown/)");
+      assertThat(client.check("mixed", second.token())).isTrue();
+      assertThat(browser.evaluate(text("dialog"))).contains("the holder has changed");
+      press("Cancel");
+
+      browser.await(text(".headline") + ".includes('(second)')");
+      beginForce("mixed");
+      click("dialog .danger");
+      browser.await(text("#news") + ".includes('revoked from settlement on app-1 (second)')");
+      assertThat(client.check("mixed", second.token())).isFalse();
+    } finally {
+      browser.page().unrouteAll();
+    }
+  }
+
   /** Confirms the dialog. The request takes effect, but the body of its response is lost. */
   private void loseResponse() {
     browser.evaluate(
@@ -317,10 +368,45 @@ class ConsoleTest extends ConsoleFixture {
       browser.await(
           text(".chain") + ".match(/second.*catalog.index[^]*third.*is not waiting/) !== null");
       assertThat(browser.evaluate(text("main")).split("expires in", -1)).hasSize(3);
+      browser.page().route("**/v1/sessions/*", unanswered -> {});
       press("End session " + second.id() + "...");
-      browser.await(text("dialog") + ".includes('It loses 1 lock: catalog')");
+      assertThat(browser.evaluate(text("dialog"))).contains("It loses 1 lock: catalog");
       press("Cancel");
+    } finally {
+      browser.page().unrouteAll();
     }
+  }
+
+  /** Ten readers wait for a chain of three sessions, whose last waits for the readers' lock. */
+  private void sharedDeadlock() throws Exception {
+    List<Session> sessions = new ArrayList<>();
+    while (sessions.size() < 13) {
+      sessions.add(client.newSession());
+    }
+    List<Session> readers = sessions.subList(3, 13);
+    List<String> ring = List.of("ring/x", "ring/y", "ring/z", "ring/shared");
+    for (Session reader : readers) {
+      reader.lock("ring/shared").shared().acquire();
+    }
+    for (int at = 2; at >= 0; at--) {
+      sessions.get(at).lock(ring.get(at)).acquire();
+      sessions.get(at).lock(ring.get(at + 1)).acquireAsync();
+      Queues.await(client, ring.get(at + 1), 1);
+    }
+    int waiting = 0;
+    // First only the last reader closes the cycle, and then every one.
+    for (List<Session> more : List.of(readers.subList(9, 10), readers.subList(0, 9))) {
+      more.forEach(reader -> reader.lock("ring/x").acquireAsync());
+      waiting += more.size();
+      Queues.await(client, "ring/x", waiting);
+      go("#/sessions");
+      go("#/lock/ring/shared");
+      browser.await(text(".headline") + ".startsWith('Held')");
+      assertThat(browser.evaluate(text("main")))
+          .contains("Possible deadlock")
+          .containsOnlyOnce("waiting for ring/z");
+    }
+    sessions.forEach(Session::close);
   }
 
   private void hiddenTab() throws Exception {
@@ -369,6 +455,62 @@ class ConsoleTest extends ConsoleFixture {
     assertThat(browser.evaluate(rows).lines())
         .hasSizeBetween(4, 24)
         .containsExactlyInAnyOrderElementsOf(rowsOfCommand("paged", "--since", since));
+  }
+
+  /** The responses are those of a peer that lags and has lost holds, and then of an older one. */
+  private void incompleteHistory() {
+    String lagging =
+        """
+        {"index": 1, "holds": [{"token": 7, "session": 3, "owner": "main"}],
+         "missing": [{"message": "Some holds were evicted."}]}""";
+    Page page = browser.page();
+    page.route("**/v1/history/lags*", it -> it.fulfill(new FulfillOptions().setBody(lagging)));
+    page.route("**/v1/history/old*", it -> it.fulfill(new FulfillOptions().setStatus(404)));
+    go("#/lock/lags");
+    browser.await(text("#history") + ".includes('Some holds were evicted.')");
+    assertThat(browser.evaluate(columns("Holds", 1, 2, 3, 4, 6)))
+        .isEqualTo("7|unknown|unknown|unknown|unknown");
+    go("#/lock/old");
+    browser.await(text("#history") + ".includes('older version')");
+    assertThat(browser.evaluate(text(".headline"))).startsWith("Free");
+    page.unrouteAll();
+  }
+
+  private void slowHistory() {
+    List<Route> asked = new ArrayList<>();
+    Page page = browser.page();
+    page.route("**/v1/history/**", asked::add);
+    go("#/lock/paged");
+    browser.await(text(".headline") + ".startsWith('Free')");
+    assertThat(browser.evaluate(text("#history"))).endsWith("Loading...");
+    page.waitForCondition(() -> asked.size() == 1);
+
+    page.fill("#until", "2020-01-01T00:00");
+    press("Show");
+    page.waitForCondition(() -> asked.size() == 2);
+    String empty = "{\"holds\": [], \"missing\": [], \"next\": \"9-0-0\"}";
+    asked.get(0).fulfill(new FulfillOptions().setBody(empty));
+    page.waitForCondition(() -> asked.size() == 3);
+    assertThat(asked.get(1).request().url()).contains("until").doesNotContain("cursor");
+    assertThat(asked.get(2).request().url()).contains("cursor").doesNotContain("until");
+    asked.get(2).resume();
+    asked.get(1).resume();
+    browser.await(text("#history") + ".includes('No hold is on record in this range')");
+
+    page.fill("#until", "");
+    press("Show");
+    assertThat(browser.evaluate(text("#history"))).endsWith("Loading...");
+    page.unrouteAll();
+  }
+
+  private void settledHistory() throws Exception {
+    go("#/lock/settled?until=2020-01-01T00:00:00Z");
+    browser.await(text("#history") + ".includes('No hold is on record in this range')");
+    Lease lease = client.lock("settled").acquire();
+    browser.await(text(".headline") + ".startsWith('Held')");
+    lease.release();
+    browser.await(text(".headline") + ".startsWith('Free')");
+    assertThat(browser.complaints()).filteredOn(it -> it.contains("history/settled")).hasSize(1);
   }
 
   /** The token, times and cause of each hold that {@code holdfast history} prints. */
@@ -430,6 +572,16 @@ class ConsoleTest extends ConsoleFixture {
     } finally {
       signInWith(ADMIN_TOKEN);
     }
+  }
+
+  private void searchAfterSignOut() {
+    go("#/locks?q=settle");
+    browser.await(text("tbody") + ".includes('" + STUCK + "')");
+    signInWith(WRITER_TOKEN);
+    browser.await("document.querySelector('main :is(table, .notice)') !== null");
+    String seen = browser.evaluate(text("main"));
+    signInWith(ADMIN_TOKEN);
+    assertThat(seen).contains("Permission denied").doesNotContain(STUCK);
   }
 
   private void beginForce(String lock) throws Exception {

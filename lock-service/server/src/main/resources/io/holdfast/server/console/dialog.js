@@ -13,8 +13,11 @@ export function confirm(app, plan) {
   dialog.setAttribute("aria-labelledby", "dialog-title");
   document.body.append(dialog);
   const given = {};
+  const { me } = app;
+  // A response may arrive after its principal has signed out.
+  const say = (...message) => app.me?.principal === me.principal && app.say(...message);
   const fields = [...plan.fields ?? [],
-    { id: "reason", label: app.me?.principal === undefined ? "Your name and the reason" : "Reason", missing: "Enter a reason. It is recorded in the audit trail." }];
+    { id: "reason", label: me.principal === undefined ? "Your name and the reason" : "Reason", missing: "Enter a reason. It is recorded in the audit trail." }];
   let complaint = null;
   let busy = false;
   let checked = false;
@@ -36,7 +39,7 @@ export function confirm(app, plan) {
     try {
       const done = await plan.act(Object.fromEntries(Object.entries(given).map(([id, text]) => [id, text.trim()])), checked);
       dialog.close();
-      app.say("good", ...done);
+      say("good", ...done);
     } catch (problem) {
       busy = false;
       const text = problem.definite === false ? `The outcome is unknown: ${problem.message}. It is safe to retry.`
@@ -47,7 +50,7 @@ export function confirm(app, plan) {
       if (dialog.open) {
         show();
       } else {
-        app.say("bad", text);
+        say("bad", text);
       }
     }
   }

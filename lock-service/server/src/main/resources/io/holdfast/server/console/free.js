@@ -24,14 +24,15 @@ function turn(delayMillis, now) {
  */
 function revoker(known) {
   const id = requestId();
-  let compared = false;
   const force = (reason, body) => ask("POST", path(`${lockPath(known.lock)}/force-release`, { reason }), body);
 
-  /** A cluster with an older peer accepts no token. */
+  /** A cluster with an older peer accepts no token, so the holders are compared before every attempt. */
   async function withoutToken(reason) {
-    compared ||= tokens(await ask("GET", lockPath(known.lock))) === tokens(known);
-    const answer = compared ? await force(reason, { requestId: id }) : null;
-    return compared ? known.holders.map((holder) => ({ holder, answer })) : [];
+    if (tokens(await ask("GET", lockPath(known.lock))) !== tokens(known)) {
+      return [];
+    }
+    const answer = await force(reason, { requestId: id });
+    return known.holders.map((holder) => ({ holder, answer }));
   }
 
   return async (reason, now) => {
@@ -84,31 +85,33 @@ export function askToFree(app, known, then) {
   });
 }
 
-/** Ends a session with all it holds. */
-export async function askToEnd(app, session, then) {
-  let known;
-  try {
-    known = await ask("GET", `v1/sessions/${session}`);
-  } catch (problem) {
-    app.say("bad", `Nothing was changed: ${problem.message}.`);
-    return;
-  }
-  const listed = known.holds.slice(0, 5).map((hold, at) => [at > 0 ? ", " : "", name(hold.lock)]);
+function losses({ holds, holding }) {
+  const listed = holds.slice(0, 5).map((hold, at) => [at > 0 ? ", " : "", name(hold.lock)]);
+  return holding === 0 ? "It holds no locks."
+    : ["It loses ", some(holding, "lock"), ": ", listed, holding > 5 ? " and others" : "", `. They are free ${WAITS}.`];
+}
+
+/**
+ * Ends a session with all it holds.
+ *
+ * @param known what the page has read of the session, if anything
+ */
+export function askToEnd(app, session, known, then) {
+  const isIdle = known?.holding === 0;
   confirm(app, {
     title: `End session ${session}?`,
     consequences: [
-      known.holding === 0 ? "It holds no locks."
-        : ["It loses ", some(known.holding, "lock"), ": ", listed, known.holding > 5 ? " and others" : "", `. They are free ${WAITS}.`],
-      known.waiting === 0 ? null : `It stops waiting for ${some(known.waiting, "lock")}.`,
+      known === undefined ? `It loses all its locks and waits. The locks are free ${WAITS}.` : losses(known),
+      known?.waiting > 0 ? `It stops waiting for ${some(known.waiting, "lock")}.` : null,
       "The client is notified and may open another session.",
     ],
-    option: known.holding === 0 ? undefined : NOW,
+    option: isIdle ? undefined : NOW,
     type: String(session),
     button: "End session",
     act: async ({ reason }, now) => {
       const { delayMillis } = await ask("DELETE", path(`v1/sessions/${session}`, { revoke: true, now, reason }));
       then();
-      return [`Session ${session} has ended. ${known.holding === 0 && !delayMillis ? "" : turn(delayMillis, now)}`];
+      return [`Session ${session} has ended. ${isIdle && !delayMillis ? "" : turn(delayMillis, now)}`];
     },
   });
 }

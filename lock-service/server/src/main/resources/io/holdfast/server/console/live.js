@@ -46,7 +46,7 @@ export function follow(app, load, watched = null) {
 
   async function refresh() {
     clearTimeout(timer);
-    if (busy) {
+    if (busy || stopped) {
       again = true;
       return;
     }

@@ -38,14 +38,19 @@ function headline(known) {
     : ["Released by ", who(known.holders[0]), andOthers(known.holders), ` and kept locked for ${left > 0 ? `another ${span(left)}` : "the time that it requested"}. `, queue];
 }
 
+/** Differs between two reads of a lock if a hold has begun or ended. */
+const holds = (known) => `${known.token}: ${known.holders.map((holder) => `${holder.token} ${holder.kept}`)}`;
+
 export function open(app, lock, query) {
-  const history = past(lock, query, () => shown.refresh());
+  const history = past(app, lock, query);
   const shown = follow(app, load, ["lock", lock]);
 
   async function load(former) {
     const known = await read(lockPath(lock));
-    const [holds, explained] = await Promise.all([history.load(), explain(known, former?.explained)]);
-    return { ...known, holds, explained };
+    if (former !== null && holds(known) !== holds(former)) {
+      history.refresh();
+    }
+    return { ...known, explained: await explain(known, former?.explained) };
   }
 
   /** Costs a few requests, so a lock is not explained again at each change of its queue. */
@@ -84,7 +89,7 @@ export function open(app, lock, query) {
 
   function end(holder, session) {
     return !may("admin", "") || holder.kept ? null : h("div", null,
-      h("button", { onclick: () => askToEnd(app, holder.session, shown.refresh) }, `End session ${holder.session}...`),
+      h("button", { onclick: () => askToEnd(app, holder.session, session, shown.refresh) }, `End session ${holder.session}...`),
       h("p", { class: "quiet" }, "Use this if the client is dead. ",
         session === undefined ? "" : session.holding > 1 ? `Also releases ${some(session.holding - 1, "other lock")}.` : "It holds no other locks."));
   }
@@ -131,10 +136,10 @@ export function open(app, lock, query) {
         why(lock, shown.data.explained.trees),
         h("div", { class: "columns", key: "columns" },
           h("div", null, holders(shown.data), value(shown.data)), h("div", null, queue(shown.data))),
-        history.view(shown.data, shown.data.holds),
+        history.view(shown.data),
       ],
       terminal(command("locks"), command(`history${history.options()}`), curl(lockPath(lock)), command("force-release")),
     ],
-    close: shown.stop,
+    close: () => { history.stop(); shown.stop(); },
   };
 }

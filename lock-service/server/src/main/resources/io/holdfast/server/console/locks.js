@@ -43,7 +43,7 @@ export function open(app, unused, query) {
   let typed = text;
 
   async function load(former) {
-    const next = await (text !== "" ? matching({ prefix, text, order, max })
+    const next = await (text !== "" ? matching(app.me, { prefix, text, order, max })
       : order === "busy" ? busiest(prefix, max) : first(prefix, order, max));
     return pointed && former !== null ? { ...next, locks: inPlace(former.locks, next.locks) } : next;
   }

@@ -83,12 +83,12 @@ function stateNotice(data, problem, age) {
     return notice("bad", problem.status === 0 ? "No peer is reachable." : "The request failed.",
       h("p", null, problem.status === 0 ? "" : `${problem.message}. `, age, "Retrying."));
   }
-  if (age !== "") {
-    return notice("warn", "Waiting for a response.", h("p", null, age));
+  if (data?.old) {
+    return notice("warn", "No leader: this data may be stale.",
+      h("p", null, age, "This is the peer's last known state. No lock can be released until a majority of the peers is up: see ",
+        h("a", { href: link("cluster") }, "the cluster"), "."));
   }
-  return data?.old ? notice("warn", "No leader: this data may be stale.",
-    h("p", null, "This is the peer's last known state. No lock can be released until a majority of the peers is up: see ",
-      h("a", { href: link("cluster") }, "the cluster"), ".")) : null;
+  return age === "" ? null : notice("warn", "Waiting for a response.", h("p", null, age));
 }
 
 /** Says that a list is partial, if the principal may read only some locks. */

@@ -106,7 +106,8 @@ export async function ask(method, where, body) {
       if (problem.status !== 0 && problem.status !== 503) {
         throw problem;
       }
-      first ??= problem;
+      // A response says more than silence.
+      first = first?.status ? first : problem;
     }
   }
   throw first;

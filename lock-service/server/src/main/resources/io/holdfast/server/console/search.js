@@ -9,7 +9,8 @@ const PAGES_MAX = 100;
 const REUSE_MILLIS_PER_PAGE = 1_000;
 const REUSE_MILLIS_MIN = 3_000;
 
-let last = null;
+/** The last listing, by the identity that read it. Signing out, or a change of permissions, ends an identity. */
+const listings = new WeakMap();
 
 async function list(prefixes) {
   const listing = { locks: [], pages: 0, complete: true, old: false, at: new Date() };
@@ -27,16 +28,17 @@ async function list(prefixes) {
 }
 
 /** One listing serves every keystroke, also while it is still loading. */
-function listing(prefixes) {
+function listing(me, prefixes) {
   const key = JSON.stringify(prefixes);
+  const last = listings.get(me);
   if (last?.key !== key || performance.now() > last.until) {
     const own = { key, until: Infinity, loading: list(prefixes) };
     own.loading.then(
       ({ pages }) => { own.until = performance.now() + Math.max(REUSE_MILLIS_MIN, pages * REUSE_MILLIS_PER_PAGE); },
       () => { own.until = 0; });
-    last = own;
+    listings.set(me, own);
   }
-  return last.loading;
+  return listings.get(me).loading;
 }
 
 const heldMillis = (row) => (row.holder === undefined ? -1 : row.holder.heldMillis ?? 0);
@@ -62,11 +64,11 @@ export async function first(prefix, order, max) {
  * The locks whose name contains the text, ignoring case. Names that start with it are asked for separately, so they are
  * current, and are found even where the listing is incomplete.
  */
-export async function matching({ prefix, text, order, max }) {
+export async function matching(me, { prefix, text, order, max }) {
   const prefixes = scopes(prefix);
   const direct = prefixes.some((each) => text.startsWith(each))
     ? read("v1/locks", { prefix: text, max: PAGE_ROWS }) : { locks: [] };
-  const [all, fresh] = await Promise.all([listing(prefixes), direct]);
+  const [all, fresh] = await Promise.all([listing(me, prefixes), direct]);
   const wanted = text.toLowerCase();
   const rows = new Map([...all.locks.filter((row) => row.lock.toLowerCase().includes(wanted)), ...fresh.locks].map((row) => [row.lock, row]));
   const found = [...rows.values()].sort((one, other) => ORDERS[order](one, other) || (one.lock < other.lock ? -1 : 1));

@@ -71,7 +71,7 @@ export function openOne(app, id) {
         h("p", null, `TTL ${span(session.ttlMillis)}; `, liveness(session), "."),
         h("p", null, `Holds ${some(session.holding, "lock")} and is waiting for ${count(session.waiting)}. `,
           session.principal === undefined ? "" : ["Principal: ", name(session.principal), "."]),
-        may("admin", "") ? h("button", { class: "danger", onclick: () => askToEnd(app, id, shown.refresh) }, "End session...") : null),
+        may("admin", "") ? h("button", { class: "danger", onclick: () => askToEnd(app, id, session, shown.refresh) }, "End session...") : null),
       session.waits.length === 0 ? null : list("Waiting for", session.waits, (row) => waitedFor(row.waiter)),
       session.holds.length === 0 ? null : list(session.holding > session.holds.length ? `Holds ${count(session.holding)}, newest first` : "Holds",
         session.holds, (row) => [heldFor(row.holder), row.holder.cached ? " (cached)" : ""]),
