@@ -80,12 +80,11 @@ for (const [what, start] of Object.entries(RUNNING)) {
 test("an array keeps the lock after its first failure, and runs a query builder once", async (t) => {
   const client = (await FakePeer.start(t)).client();
   let runs = 0;
-  const query = {
-    then: (done: (rows: number) => void) =>
-      void settle(client).then(() => {
-        done(++runs);
-      }),
+  const run = async (): Promise<number> => {
+    for (let trips = 0; trips < 3; trips++) await settle(client); // longer than a release
+    return ++runs;
   };
+  const query = { then: (done: (rows: number) => void) => void run().then(done) };
   await assert.rejects(
     client.withLock("a", () => [Promise.reject(new Error("first")), query]),
     /first/,
