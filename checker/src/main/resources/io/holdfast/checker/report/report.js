@@ -183,10 +183,11 @@ function writeEvidence(partition) {
   const prefix = operationTable(partition.prefix, "");
   evidence.append(
     element("h3", { textContent: "Longest linearizable prefix" }),
-    element("p", { className: "quiet", textContent: partition.prefixLength + " operations are linearizable in this order" +
+    element("p", { className: "quiet", textContent: partition.prefixLength +
+      (partition.prefixLength === 1 ? " operation is linearizable" : " operations are linearizable in this order") +
       (partition.prefixLength > partition.prefix.length ? " (the last " + partition.prefix.length + " are shown)" : "") +
       (partition.prefixInferred ? ". The effect of " + partition.prefixInferred + " of them is inferred, and the state and reasons below assume it" : "") +
-      ". After them: " + partition.prefixState }),
+      (partition.prefixLength === 1 ? ". After it: " : ". After them: ") + partition.prefixState }),
     prefix);
   // What matters is how far the order came.
   prefix.scrollTop = prefix.scrollHeight;
@@ -217,7 +218,7 @@ function writePartitions(filter) {
     if (wanted && !partition.key.toLowerCase().includes(wanted)) continue;
     const row = element("tr", { className: "row", tabIndex: 0 },
       element("td", { textContent: partition.key || "(the whole history)" }),
-      element("td", {}, element("span", { className: "word " + partition.conclusion, textContent: partition.conclusion })),
+      element("td", { className: "short" }, element("span", { className: "word " + partition.conclusion, textContent: partition.conclusion })),
       element("td", { textContent: partition.violation || partition.undecided || "" }),
       element("td", { className: "number", textContent: partition.operations.toLocaleString("en") }),
       element("td", { className: "number extra", textContent: partition.steps.toLocaleString("en") }),

@@ -3,6 +3,7 @@ package io.holdfast.checker.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import com.microsoft.playwright.Locator;
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.history.History;
@@ -20,6 +21,7 @@ import io.holdfast.checker.verdict.Verdict;
 import io.holdfast.checker.verdict.Violation;
 import io.holdfast.fixtures.Browser;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,6 +104,7 @@ class HtmlReportTest {
         dynamicTest("every bar of a sparse run has its label", this::sparseRunIsLabelled),
         dynamicTest("close times differ, also since 1970", this::closeTimesDiffer),
         dynamicTest("the timeline marks what the page leaves out", this::cutIsMarked),
+        dynamicTest("a phone shows the evidence of any key", this::evidenceOnAPhone),
         dynamicTest("no size of window makes the page scroll sideways", this::everySizeFits));
   }
 
@@ -238,6 +241,63 @@ class HtmlReportTest {
     assertThat(browser.evaluate("timeline.bands.map((band) => band.name).join()"))
         .contains("18,001 operations left out");
     assertThat(browser.complaints()).isEmpty();
+  }
+
+  /** Ids have five digits and times nine decimals. Legal writes are pending at each violation. */
+  private void evidenceOnAPhone() throws Exception {
+    HistoryBuilder builder = new HistoryBuilder();
+    builder.mark("harness", "origin", "", 0);
+    long time = 11_538_000_000L;
+    for (int i = 0; i < 10_000; i++) {
+      builder.invoke(0, "write", "calm", i, time++);
+      builder.ok(0, null, time++);
+    }
+    for (String key : List.of("first", "second")) {
+      builder.invoke(0, "write", key, 0, time++);
+      builder.ok(0, null, time++);
+      for (int process = 1; process <= 6; process++) {
+        builder.invoke(process, "write", key, process, time++);
+      }
+      builder.invoke(0, "read", key, null, time++);
+      builder.ok(0, 99, time++);
+      for (int process = 1; process <= 6; process++) {
+        builder.ok(process, null, time++);
+      }
+    }
+    History history = builder.build();
+    Model<?> register = Models.named("register");
+    Verdict verdict =
+        new LinearizabilityChecker(CheckOptions.defaults().withFailFast(false))
+            .check(register, history);
+    Path file = folder.resolve("keys.html");
+    HtmlReport.write(file, history, verdict, register, new ReportContext("keys", "", List.of()));
+    Browser browser = browse();
+    browser.visit(file.toUri(), 390, 800);
+    browser.screenshot(Path.of("target", "report-evidence.png"));
+    Locator tables = browser.page().locator("#evidence table");
+    assertThat(tables.locator("th:nth-child(3)").all())
+        .isNotEmpty()
+        .allSatisfy(operation -> assertThat(operation.boundingBox().width).isGreaterThan(70));
+    List<String> reasons = tables.last().locator("td:last-child").allInnerTexts();
+    assertThat(reasons.get(0)).doesNotContain("legal here");
+    assertThat(reasons).filteredOn(it -> it.contains("legal here")).hasSize(3);
+
+    String brokenWords =
+        """
+        [...document.querySelectorAll('#partitions .row td:nth-child(-n+2)')].filter((cell) => {
+          const words = new Range();
+          words.selectNodeContents(cell.firstElementChild ?? cell);
+          return words.getClientRects().length > 1;
+        }).map((cell) => cell.innerText)""";
+    assertThat(browser.evaluate(brokenWords)).isEmpty();
+
+    Locator why = browser.page().locator("#why");
+    browser.page().locator("#partitions tr.row").nth(1).click();
+    assertThat(why.innerText()).contains("on second");
+    assertThat(why.boundingBox().y).isBetween(0.0, 400.0);
+    browser.visit(URI.create(file.toUri() + "#key=first&run"), 390, 800);
+    browser.await("document.getElementById('why').innerText.includes('on first')");
+    assertThat(browser.page().getByText("Back to the run").boundingBox().y).isBetween(0.0, 400.0);
   }
 
   private void everySizeFits() throws Exception {

@@ -141,6 +141,7 @@ class SlowGrantTest extends WrittenRun {
   void reportOfAStuckLockListsTheCallThatGaveUp() throws IOException {
     millis.set(3_500);
     ask(7).fail("cancelled");
+    recorder.invoke(8, "read", CRASHED, null).ok(41);
     for (long at = 4_000; at < 60_000; at += 1_000) {
       grants(at, at + 1_000);
       ask(4).fail("NotInTime");
@@ -153,6 +154,7 @@ class SlowGrantTest extends WrittenRun {
             "All calls on " + CRASHED,
             "granted, with a lease until 3.000 s",
             "failed: cancelled",
+            "returned 41",
             "gave up at its timeout");
   }
 
