@@ -47,8 +47,9 @@ class ConsoleFailuresTest extends ConsoleFixture {
         dynamicTest("a page reads again after a gap in its watch", this::gapInTheWatch),
         dynamicTest("a lock's page misses nothing when its peer is killed", this::killedPeer),
         dynamicTest("nothing is green while the peers hang", this::hangingPeers),
+        dynamicTest("a page says that there is no leader, however long that takes", this::noLeader),
         dynamicTest(
-            "a page says that there is no leader, however long that takes", this::noLeader));
+            "a restarted peer invents no grants, and names a maximum hold", this::restarted));
   }
 
   private void removedPrincipal() throws Exception {
@@ -135,6 +136,7 @@ class ConsoleFailuresTest extends ConsoleFixture {
               "cluster")) {
         go("#/" + page);
         browser.await("document.querySelector('main :is(table, .waits, .notice)') !== null");
+        browser.await("!" + text("main") + ".includes('Loading...')");
         IntStream.of(360, 761, 1001, 1080, 1201).forEach(this::assertFits);
         for (int width : new int[] {390, 900, 1400}) {
           assertFits(width);
@@ -218,6 +220,16 @@ class ConsoleFailuresTest extends ConsoleFixture {
     } finally {
       signalAll("CONT");
     }
+  }
+
+  /** Peer 1 has replayed more than a hundred grants, and has seen none since. */
+  private void restarted() throws Exception {
+    go("#/cluster");
+    browser.await(text("figure") + ".startsWith('Grants per minute')");
+    assertThat(browser.evaluate("document.querySelector('.bars').ariaLabel")).contains("peak 0 ");
+    client.lock("overrun").sessionTtl(LONG_TTL).maxHold(Duration.ofSeconds(1)).acquire();
+    go("#/lock/overrun");
+    browser.await(columns("Holds", 4) + " === 'maximum hold'");
   }
 
   private void signalAll(String signal) throws Exception {

@@ -499,8 +499,9 @@ class ConsoleTest extends ConsoleFixture {
 
     page.fill("#until", "");
     press("Show");
-    assertThat(browser.evaluate(text("#history"))).endsWith("Loading...");
+    String untilRead = browser.evaluate(text("#history"));
     page.unrouteAll();
+    assertThat(untilRead).endsWith("Loading...");
   }
 
   private void settledHistory() throws Exception {

@@ -52,10 +52,11 @@ export function liveness(session) {
   if (session.silentMillis === undefined) {
     return h("span", { class: "quiet" }, "unknown without a leader");
   }
-  const silent = span(session.silentMillis);
-  const left = span(Math.max(0, session.ttlMillis - session.silentMillis));
+  const whole = (millis) => h("span", { class: "whole" }, span(Math.max(0, millis)));
+  const silent = whole(session.silentMillis);
   return h("span", { class: session.silentMillis > session.ttlMillis / 2 ? "sign bad" : null },
-    session.noKeepAliveSeen ? `no keep-alive seen for ${silent}` : `last keep-alive ${silent} ago`, `, expires in ${left}`);
+    session.noKeepAliveSeen ? ["no keep-alive seen for ", silent] : ["last keep-alive ", silent, " ago"],
+    ", expires in ", whole(session.ttlMillis - session.silentMillis));
 }
 
 /** A message that stands out. The kind is good, warn or bad; the word says the same as the colour. */
