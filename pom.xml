@@ -85,14 +85,14 @@
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
     <archunit.version>1.5.1</archunit.version>
-    <asm.version>9.9.1</asm.version>
+    <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <eclipse-collections.version>11.1.0</eclipse-collections.version>
     <elsa.version>3.0.0-M5</elsa.version>
     <errorprone.version>2.42.0</errorprone.version>
     <guava.version>33.4.8-jre</guava.version>
-    <h2.version>2.5.252</h2.version>
+    <h2.version>2.6.260</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
     <!-- The peers' transport extends classes that JGroups does not promise to keep: TCP, NioServer, their connections and
@@ -103,7 +103,7 @@
     <tlatools.version>1.1.0</tlatools.version>
     <junit.version>6.1.3</junit.version>
     <kotlin.version>2.4.21</kotlin.version>
-    <lincheck.version>3.6</lincheck.version>
+    <lincheck.version>3.7</lincheck.version>
     <!-- From version 5 on Liquibase is not open source. -->
     <liquibase.version>4.33.0</liquibase.version>
     <logback.version>1.5.38</logback.version>
@@ -112,15 +112,15 @@
          StoreDirect's header, slots and order of allocation. Before an update, compare those sources, and run the slow
          tests of io.holdfast.server.storage and ReleasesIT. -->
     <mapdb.version>3.1.0</mapdb.version>
-    <mariadb.version>3.5.11</mariadb.version>
+    <mariadb.version>4.0.0</mariadb.version>
     <micrometer.version>1.16.10</micrometer.version>
     <nullaway.version>0.12.10</nullaway.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
-    <playwright.version>1.64.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <postgresql.version>42.7.15</postgresql.version>
     <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
-    <shedlock.version>7.10.1</shedlock.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-integration.version>7.2.1</spring-integration.version>

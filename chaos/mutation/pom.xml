@@ -14,7 +14,7 @@
   <properties>
     <module.name>io.holdfast.chaos.mutation</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <pitest.version>1.25.9</pitest.version>
+    <pitest.version>1.31.0</pitest.version>
   </properties>
 
   <dependencies>

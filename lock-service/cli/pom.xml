@@ -124,7 +124,7 @@
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>
                   <artifactId>typescript</artifactId>
-                  <version>5.7.3</version>
+                  <version>6.0.3</version>
                   <destFileName>typescript.jar</destFileName>
                 </artifactItem>
               </artifactItems>

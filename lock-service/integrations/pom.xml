@@ -25,9 +25,9 @@
   </modules>
 
   <properties>
-    <coroutines.version>1.10.2</coroutines.version>
+    <coroutines.version>1.11.0</coroutines.version>
     <hibernate.version>7.4.18.Final</hibernate.version>
-    <hibernate-validator.version>9.1.6.Final</hibernate-validator.version>
+    <hibernate-validator.version>9.2.0.Final</hibernate-validator.version>
     <reactor.version>3.9.1</reactor.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <spring-security.version>7.2.1</spring-security.version>

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class GeneratedClientTest {
   private static final Path TOOLS = Path.of("target", "client-generator").toAbsolutePath();
   private static final String TYPESCRIPT =
-      "META-INF/resources/webjars/typescript/5.7.3/lib/typescript.js";
+      "META-INF/resources/webjars/typescript/6.0.3/lib/typescript.js";
 
   @TempDir private Path folder;
 

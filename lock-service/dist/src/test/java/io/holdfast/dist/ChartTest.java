@@ -3,13 +3,6 @@ package io.holdfast.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
@@ -44,6 +37,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Helm accepts the chart, and Kubernetes knows every field that it writes. */
 @Tag("slow")
@@ -70,7 +71,7 @@ class ChartTest {
           .annotationIntrospector(
               new JacksonAnnotationIntrospector() {
                 @Override
-                public Boolean hasAnySetter(Annotated member) {
+                public Boolean hasAnySetter(MapperConfig<?> config, Annotated member) {
                   return false;
                 }
               })
@@ -144,11 +145,12 @@ class ChartTest {
       while (documents.hasNext()) {
         JsonNode document = documents.next();
         if (document.isObject()) {
-          String kind = document.path("apiVersion").asText() + "/" + document.path("kind").asText();
+          String kind =
+              document.path("apiVersion").asString() + "/" + document.path("kind").asString();
           assertThat(KINDS).containsKey(kind);
           Object known = STRICT.treeToValue(document, KINDS.get(kind));
-          String name = document.at("/metadata/name").asText();
-          objects.put(document.path("kind").asText() + " " + name, known);
+          String name = document.at("/metadata/name").asString();
+          objects.put(document.path("kind").asString() + " " + name, known);
         }
       }
     }

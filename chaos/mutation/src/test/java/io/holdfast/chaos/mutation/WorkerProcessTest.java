@@ -41,7 +41,8 @@ class WorkerProcessTest {
   @Test
   void aRecordWithANullableComponentCanBeSwapped() throws Exception {
     Mutant fatal =
-        mutant("locks/command/Command.java", "replaced return value with null .*Acquire::kind");
+        mutant(
+            "locks/command/Command.java", "replaced boolean return with true .*Acquire::mayWait");
     try (WorkerProcess worker = new WorkerProcess(mutator, Probes.of(List.of(fatal), mutator))) {
       assertThat(worker.run(RUN, null, CPU_MAX).check()).isNull();
       assertThat(worker.run(RUN, fatal, CPU_MAX).check()).isNotNull();
