@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes JGroups' threads, and keeps its selector going. If a connection cannot be accepted, as
- * without a free file descriptor, JGroups 5.5.7 tries to close it, and its loop ends with an
+ * without a free file descriptor, JGroups 5.5.9 tries to close it, and its loop ends with an
  * exception (NioBaseServer.Acceptor.run). The peer would never hear another again.
  */
 final class LastingSelector extends LazyThreadFactory {
