@@ -94,7 +94,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <h2.version>2.6.260</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- The peers' transport extends classes that JGroups does not promise to keep: TCP, NioServer, their connections and
          servers, and PerDestinationBundler. LastingSelector works around its accept loop. Before an update, compare
          those sources, and run the slow tests of io.holdfast.server.transport and UpgradeIT. -->
