@@ -106,7 +106,7 @@
     <lincheck.version>3.7</lincheck.version>
     <!-- From version 5 on Liquibase is not open source. -->
     <liquibase.version>4.33.0</liquibase.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <lz4.version>1.11.4</lz4.version>
     <!-- Crash safety and the stored format rest on MapDB's internals: PagedVolume is its Volume, and StoreFile relies on
          StoreDirect's header, slots and order of allocation. Before an update, compare those sources, and run the slow
