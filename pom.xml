@@ -113,7 +113,7 @@
          tests of io.holdfast.server.storage and ReleasesIT. -->
     <mapdb.version>3.1.0</mapdb.version>
     <mariadb.version>4.0.0</mariadb.version>
-    <micrometer.version>1.16.10</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <nullaway.version>0.12.10</nullaway.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>

@@ -253,10 +253,6 @@
                   <pattern>org.HdrHistogram.</pattern>
                   <shadedPattern>${shaded}.org.HdrHistogram.</shadedPattern>
                 </relocation>
-                <relocation>
-                  <pattern>org.LatencyUtils.</pattern>
-                  <shadedPattern>${shaded}.org.LatencyUtils.</shadedPattern>
-                </relocation>
                 <!-- The application's own holdfast-api uses its own Jackson, and holdfast-testing brings the other three. -->
                 <relocation>
                   <pattern>io.holdfast.api.</pattern>

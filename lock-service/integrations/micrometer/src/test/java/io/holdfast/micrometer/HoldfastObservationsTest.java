@@ -24,7 +24,9 @@ class HoldfastObservationsTest {
       holdfast.newClient(options -> options.observer(new HoldfastObservations(registry, 2)));
 
   HoldfastObservationsTest() {
-    registry.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
+    registry
+        .observationConfig()
+        .observationHandler(DefaultMeterObservationHandler.builder(meters).build());
   }
 
   private long count(String what, String group, String outcome) {
