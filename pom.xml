@@ -107,7 +107,7 @@
     <!-- From version 5 on Liquibase is not open source. -->
     <liquibase.version>4.33.0</liquibase.version>
     <logback.version>1.6.10</logback.version>
-    <lz4.version>1.11.4</lz4.version>
+    <lz4.version>1.17.1</lz4.version>
     <!-- Crash safety and the stored format rest on MapDB's internals: PagedVolume is its Volume, and StoreFile relies on
          StoreDirect's header, slots and order of allocation. Before an update, compare those sources, and run the slow
          tests of io.holdfast.server.storage and ReleasesIT. -->
