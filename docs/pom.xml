@@ -85,6 +85,15 @@
   </dependencies>
 
   <build>
+    <!-- Copies nothing, but creates target/classes. The compiler plugin warns if that is missing. -->
+    <resources>
+      <resource>
+        <directory>src</directory>
+        <excludes>
+          <exclude>**</exclude>
+        </excludes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -135,6 +135,9 @@
   </dependencies>
 
   <build>
+    <filters>
+      <filter>${project.build.directory}/commit.properties</filter>
+    </filters>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -168,7 +171,6 @@
               <goal>run</goal>
             </goals>
             <configuration>
-              <exportAntProperties>true</exportAntProperties>
               <target>
                 <exec executable="git" dir="${project.basedir}/../.." failifexecutionfails="false"
                       outputproperty="git.head" errorproperty="git.error" resultproperty="git.result">
@@ -194,6 +196,7 @@
                   </filterchain>
                 </loadfile>
                 <property name="holdfast.commit" value="unknown"/>
+                <echo file="${project.build.directory}/commit.properties" message="holdfast.commit=${holdfast.commit}"/>
               </target>
             </configuration>
           </execution>
