@@ -1,6 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import type { Duplex } from "node:stream";
-import { childProcess, stream, util } from "./builtins.js";
+import { childProcess, net, stream, util } from "./builtins.js";
 import type { Enclosing } from "./nesting.js";
 import { after } from "./time.js";
 
@@ -84,9 +84,9 @@ async function end(value: Duplex, { session, terms }: Enclosing): Promise<void> 
   if ([process.stdout, process.stderr].some((it) => it === (value as unknown)))
     throw refusal("a standard stream", remedy);
   const isWritten = (): boolean => value.writableEnded || value.listenerCount("unpipe") > 0;
-  // The work on a socket is what is sent, but a transform stalls unless its output is read.
-  const isSent =
-    value instanceof stream.Duplex && !(value instanceof stream.Transform) && isWritten();
+  // If nothing reads a connection, its work is what is sent. Other streams stall unless they are read.
+  const isConnection = value instanceof net.Socket || has(value, "respond");
+  const isSent = isConnection && value.readableFlowing === null && isWritten();
   const isReadable = stream.isReadable(value) === true && !isSent;
   if (isReadable && (value.readableFlowing === null || fields.locked === false)) {
     // The caller never gets it, and so can neither close it nor catch its error.

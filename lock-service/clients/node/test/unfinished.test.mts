@@ -200,7 +200,7 @@ test("a stream that nothing ends is named as the cause of a long hold", async (t
   assert.match(warnings.join(), /'a' stays held until the stream/);
 });
 
-test("a socket that is written to needs no reader", async (t) => {
+test("a socket that is written to needs no reader, but keeps the lock for one", async (t) => {
   const client = (await FakePeer.start(t)).client();
   const server = net.createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -209,6 +209,18 @@ test("a socket that is written to needs no reader", async (t) => {
   const [far] = (await once(server, "connection")) as [net.Socket];
   await client.withLock("a", () => Readable.from("hello").pipe(socket));
   assert.equal((await far.toArray()).join(""), "hello");
+
+  let reply = "";
+  const answer = async (asker: net.Socket): Promise<void> => {
+    for (let trips = 0; trips < 3; trips++) await settle(client); // longer than a release
+    asker.resume().end("reply");
+  };
+  server.once("connection", (asker) => void answer(asker));
+  const asking = net.connect((server.address() as net.AddressInfo).port, "127.0.0.1");
+  await client.withLock("a", () =>
+    asking.on("data", (chunk) => (reply += String(chunk))).end("question"),
+  );
+  assert.equal(reply, "reply");
 });
 
 test("an HTTP/2 response whose client has left frees the lock", async (t) => {
