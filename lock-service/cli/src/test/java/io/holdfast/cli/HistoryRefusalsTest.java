@@ -72,6 +72,16 @@ class HistoryRefusalsTest {
     assertThat(output.toString()).contains("release-7");
   }
 
+  @Test
+  void anOutageIsNotBlamedOnTheVersion() throws IOException {
+    upgradedPeer.stop(0);
+    upgradedPeer = peer(503, "{'error':'overloaded','detail':'too many readers'}");
+    endpoints += "," + address(upgradedPeer);
+
+    assertThat(history("a")).isEqualTo(ExitCodes.UNAVAILABLE);
+    assertThat(output.toString()).contains("too many readers").doesNotContain("older version");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "a --since=yesterday, --since is 'yesterday'",

@@ -419,20 +419,25 @@ public final class AdminClient {
     // During a rolling upgrade, the peer that answers first may not know the path.
     List<AdminClient> peers = new ArrayList<>(List.of(this));
     endpoints().forEach(endpoint -> peers.add(at(endpoint)));
+    Problem failure =
+        new Problem(
+            Problem.Kind.REFUSED,
+            "every endpoint runs an older version without a history of holds; pass an upgraded peer"
+                + " with --endpoints");
     for (AdminClient peer : peers) {
       try {
         return peer.get(path, LockHistory.class);
       } catch (Problem problem) {
-        boolean isOlder = problem.code().equals(ErrorCode.NOT_FOUND.wireName());
-        if (!isOlder && (peer.equals(this) || problem.kind() == Problem.Kind.REFUSED)) {
-          throw problem;
+        if (problem.code().equals(ErrorCode.NOT_FOUND.wireName())) {
+          continue;
         }
+        if (peer.equals(this)) {
+          throw problem; // It has tried every endpoint.
+        }
+        failure = problem;
       }
     }
-    throw new Problem(
-        Problem.Kind.REFUSED,
-        "the peers that respond run an older version without a history of holds; pass an upgraded"
-            + " peer with --endpoints");
+    throw failure;
   }
 
   /** The fields {@code firstIndex} and {@code firstTime}: where a peer's recent events begin. */
