@@ -21,6 +21,12 @@ class SeedsTest {
   }
 
   @Test
+  @Tag("slow")
+  void aClosingClientMayReleaseItsCachedHold() {
+    assertClean(SimRun.run(15220088, SimOptions.DRAWN));
+  }
+
+  @Test
   void anExemptionThatAppliesTooOftenIsNamed() {
     Coverage coverage = new Coverage();
     for (int times = 0; times <= NightlySeeds.SEEDS / 100; times++) {

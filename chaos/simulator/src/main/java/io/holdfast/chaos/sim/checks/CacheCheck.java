@@ -330,7 +330,7 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
-  /** Without a fault, a client releases an undisputed hold only after its idle time. */
+  /** Without a fault, an open client releases an undisputed hold only after its idle time. */
   @Override
   public void sent(ClientNetwork.Exchange exchange) {
     if (!(exchange.request() instanceof Request.Release release)) {
@@ -343,6 +343,7 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     ClientHost host = exchange.client();
     Stake hold = ledger.hold(release.lock(), release.token()).orElseThrow();
     if (hold.end == null
+        && !host.isClosed()
         && host.cachedLocksMax() >= LOCKS_MAX
         && world.now() - hold.beganNanos < host.cacheIdleTime().toNanos() / 2
         && calm.isSteady(host, hold.beganNanos)
