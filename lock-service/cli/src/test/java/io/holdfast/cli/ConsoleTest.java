@@ -575,14 +575,15 @@ class ConsoleTest extends ConsoleFixture {
     }
   }
 
+  /** The text does not begin with the prefix, so the search needs no read besides its listing. */
   private void searchAfterSignOut() {
-    go("#/locks?q=settle");
-    browser.await(text("tbody") + ".includes('" + STUCK + "')");
+    go("#/locks?prefix=jobs/&q=9999");
+    browser.await(text("tbody") + ".includes('jobs/9999')");
     signInWith(WRITER_TOKEN);
     browser.await("document.querySelector('main :is(table, .notice)') !== null");
     String seen = browser.evaluate(text("main"));
     signInWith(ADMIN_TOKEN);
-    assertThat(seen).contains("Permission denied").doesNotContain(STUCK);
+    assertThat(seen).contains("Permission denied").doesNotContain("jobs/9999");
   }
 
   private void beginForce(String lock) throws Exception {
