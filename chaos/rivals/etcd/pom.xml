@@ -19,11 +19,6 @@
         <artifactId>vertx-core</artifactId>
         <version>5.1.2</version>
       </dependency>
-      <dependency>
-        <groupId>com.google.guava</groupId>
-        <artifactId>guava</artifactId>
-        <version>33.6.0-jre</version>
-      </dependency>
     </dependencies>
   </dependencyManagement>
 

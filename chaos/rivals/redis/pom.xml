@@ -15,7 +15,7 @@
     <dependency>
       <groupId>org.redisson</groupId>
       <artifactId>redisson</artifactId>
-      <version>4.7.0</version>
+      <version>4.9.0</version>
       <exclusions>
         <!-- A tool of its build that no repository has any more. -->
         <exclusion>

@@ -64,7 +64,7 @@ public record JGroupsRaft(JChannel channel, RaftHandle handle) implements RaftMe
 
     @Override
     public String version() {
-      return "jgroups-raft 1.1.4, log_use_fsync";
+      return "jgroups-raft 1.1.6, log_use_fsync";
     }
   }
 
