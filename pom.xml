@@ -89,7 +89,9 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <eclipse-collections.version>13.0.0</eclipse-collections.version>
+    <!-- Elsa has only milestones. This is the one that MapDB declares. -->
     <elsa.version>3.0.0-M5</elsa.version>
+    <!-- Later versions do not run on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
     <guava.version>33.8.0-jre</guava.version>
     <h2.version>2.6.260</h2.version>
@@ -114,7 +116,7 @@
     <mapdb.version>3.1.0</mapdb.version>
     <mariadb.version>4.0.0</mariadb.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <nullaway.version>0.12.10</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.66.1</playwright.version>
@@ -687,6 +689,7 @@
           <configuration>
             <java>
               <googleJavaFormat>
+                <!-- Later versions do not run on JDK 17. -->
                 <version>1.28.0</version>
               </googleJavaFormat>
               <removeUnusedImports/>

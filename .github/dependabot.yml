@@ -18,6 +18,9 @@ updates:
       # Later versions do not run on JDK 17.
       - dependency-name: com.google.errorprone:error_prone_core
         versions: [">= 2.43"]
+      # On JDK 25, later versions refuse the google-java-format that JDK 17 needs.
+      - dependency-name: com.diffplug.spotless:spotless-maven-plugin
+        versions: [">= 3.10"]
   - package-ecosystem: npm
     directory: /lock-service/clients/node
     schedule:

@@ -14,7 +14,7 @@
       <artifactId>holdfast-embedded</artifactId>
       <version>0.1.0-SNAPSHOT</version>
     </dependency>
-    <!-- The others stay on Vert.x 4, Netty 4.1 and an older JGroups than the peer has. -->
+    <!-- The others stay on Vert.x 4, Netty 4.1, and an older OpenTelemetry and JGroups than the peer has. -->
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-client</artifactId>
