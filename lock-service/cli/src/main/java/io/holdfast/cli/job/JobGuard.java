@@ -177,6 +177,11 @@ final class JobGuard {
         report
         kill -TERM $found
       )
+      dismiss() { # a subshell, whose sleep an enclosing job's guard would take for work
+        children=
+        kill -STOP "$1" && read -r children <"/proc/$1/task/$1/children"
+        kill -KILL "$1" $children
+      }
       while sleep "$tick" && read_clock && echo "now $now" >"/proc/$$/fd/0"; do
         :
       done 3>&- &
@@ -194,7 +199,7 @@ final class JobGuard {
             [ "${value:-0}" -gt "$now" ] || value=$now waits=
             if [ "$ending" ]; then
               [ "$value" -lt "$ending" ] || continue
-              kill -KILL $!
+              dismiss $!
             fi
             look # while the parents live
             { end_by $((value + grace)) "$value"; [ ! "$waits" ] || report_strays; echo done >"/proc/$$/fd/0"; } &
@@ -205,12 +210,12 @@ final class JobGuard {
           *) break ;;
         esac
       done
-      kill -KILL $clock
+      dismiss $clock
       read_clock
       if [ "$word" != done ]; then
         last=$((now + grace < last ? now + grace : last)) no_daemons= sigterm=0
         if [ "$ending" ]; then
-          if [ "$now" -ge "$ending" ]; then sigterm=$last; else kill -KILL $!; fi
+          if [ "$now" -ge "$ending" ]; then sigterm=$last; else dismiss $!; fi
         fi
         end_by $last $sigterm
         [ ! "$names" ] || echo alone

@@ -66,6 +66,15 @@ class LockDurationsTest {
     return line;
   }
 
+  private static List<String> ownProcess() {
+    List<String> line = new ArrayList<>();
+    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    line.add("-XX:TieredStopAtLevel=1");
+    line.addAll(RunningJava.classOptions());
+    line.add(Main.class.getName());
+    return line;
+  }
+
   private List<Boolean> keptHolds() throws InterruptedException {
     return rival.reads().lock(lock).holders().stream().map(LockInfo.Holder::kept).toList();
   }
@@ -131,6 +140,16 @@ class LockDurationsTest {
   }
 
   @Test
+  void aNestedJobLeavesNothingForTheEnclosingOneToTerminate() throws Exception {
+    List<String> line = line("--shared --children-wait=0s", "exec \"$@\"");
+    line.addAll(ownProcess());
+    line.addAll(line("--shared --ttl=1h", "true"));
+    RunningCommand job = new RunningCommand(line);
+    assertThat(job.awaitExit()).as(job.output()).isZero();
+    assertThat(job.output()).doesNotContain("terminated");
+  }
+
+  @Test
   void anOverdueCommandHasTheLockWhileItCleansUpAndCountsAsFailed() throws Exception {
     String script =
         "trap 'touch $0/cleaning; until [ -e $0/go ]; do sleep 0.05; done; exit 0' TERM;"
@@ -151,11 +170,7 @@ class LockDurationsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void sigtermIsAFailure(boolean afterFailure) throws Exception {
-    List<String> line = new ArrayList<>();
-    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    line.add("-XX:TieredStopAtLevel=1");
-    line.addAll(RunningJava.classOptions());
-    line.add(Main.class.getName());
+    List<String> line = ownProcess();
     String options = "--wait=0s --keep-for=1h" + (afterFailure ? " --keep-after-failure" : "");
     line.addAll(line(options, "touch $0/begun; exec sleep 600"));
     Process job = new ProcessBuilder(line).start();
