@@ -14,7 +14,7 @@ import { type LockInfo, read } from "./read.js";
 import { Sessions } from "./sessions.js";
 import { settingsOf, withEnvironment } from "./settings.js";
 import { checkName, checkSignal, jobTerms, lockTerms, multiTerms, type Terms } from "./terms.js";
-import type { UnlessWorkIsLazy } from "./unfinished.js";
+import type { UnlessObservableOrGenerator } from "./unfinished.js";
 
 /** The result of `tryWithLock`. */
 export type TryResult<T> = { acquired: true; value: T } | { acquired: false };
@@ -65,9 +65,12 @@ export class Client implements AsyncDisposable {
   }
 
   /** As for one lock, but takes several exclusive locks, all or none. */
-  withLock<T>(names: UnlessWorkIsLazy<Names, T>, work: Work<T, MultiLease>): Promise<Awaited<T>>;
   withLock<T>(
-    names: UnlessWorkIsLazy<Names, T>,
+    names: UnlessObservableOrGenerator<Names, T>,
+    work: Work<T, MultiLease>,
+  ): Promise<Awaited<T>>;
+  withLock<T>(
+    names: UnlessObservableOrGenerator<Names, T>,
     options: WaitOptions | undefined,
     work: Work<T, MultiLease>,
   ): Promise<Awaited<T>>;
@@ -79,9 +82,9 @@ export class Client implements AsyncDisposable {
    * If `work` returns a child process, a stream or an array of promises, that must finish too. An
    * Observable, a generator or a stream that nothing reads is a `TypeError`.
    */
-  withLock<T>(name: UnlessWorkIsLazy<string, T>, work: Work<T>): Promise<Awaited<T>>;
+  withLock<T>(name: UnlessObservableOrGenerator<string, T>, work: Work<T>): Promise<Awaited<T>>;
   withLock<T>(
-    name: UnlessWorkIsLazy<string, T>,
+    name: UnlessObservableOrGenerator<string, T>,
     options: LockOptions | undefined,
     work: Work<T>,
   ): Promise<Awaited<T>>;
@@ -95,18 +98,21 @@ export class Client implements AsyncDisposable {
   }
 
   tryWithLock<T>(
-    names: UnlessWorkIsLazy<Names, T>,
+    names: UnlessObservableOrGenerator<Names, T>,
     work: Work<T, MultiLease>,
   ): Promise<TryResult<Awaited<T>>>;
   tryWithLock<T>(
-    names: UnlessWorkIsLazy<Names, T>,
+    names: UnlessObservableOrGenerator<Names, T>,
     options: TryOptions<WaitOptions> | undefined,
     work: Work<T, MultiLease>,
   ): Promise<TryResult<Awaited<T>>>;
   /** As `withLock`, but skips `work` if a lock is taken. */
-  tryWithLock<T>(name: UnlessWorkIsLazy<string, T>, work: Work<T>): Promise<TryResult<Awaited<T>>>;
   tryWithLock<T>(
-    name: UnlessWorkIsLazy<string, T>,
+    name: UnlessObservableOrGenerator<string, T>,
+    work: Work<T>,
+  ): Promise<TryResult<Awaited<T>>>;
+  tryWithLock<T>(
+    name: UnlessObservableOrGenerator<string, T>,
     options: TryOptions | undefined,
     work: Work<T>,
   ): Promise<TryResult<Awaited<T>>>;
@@ -166,7 +172,7 @@ export class Client implements AsyncDisposable {
    * `OutcomeUnknownError` it may not be.
    */
   async once<T>(
-    name: UnlessWorkIsLazy<string, T>,
+    name: UnlessObservableOrGenerator<string, T>,
     options: JobOptions,
     work: (lease: JobLease) => T,
   ): Promise<JobResult<Awaited<T>>> {

@@ -10,7 +10,7 @@ type Lazy = { subscribe(observer: never): { unsubscribe(): void } } | Generator 
  * No name has this type if the work returns an Observable or a generator: consume that inside the
  * function. Unlike `never`, the key `any` lets a generic wrapper of the client compile.
  */
-export type UnlessWorkIsLazy<Name, T> = Name & Record<LazyKey<Awaited<T>>, unknown>;
+export type UnlessObservableOrGenerator<Name, T> = Name & Record<LazyKey<Awaited<T>>, unknown>;
 // eslint-disable-next-line @typescript-eslint/no-explicit-any
 type LazyKey<T> = T extends Lazy ? (unknown extends T ? never : any) : never;
 
