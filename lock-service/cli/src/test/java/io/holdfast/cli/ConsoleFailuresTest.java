@@ -117,8 +117,8 @@ class ConsoleFailuresTest extends ConsoleFixture {
     blocker.lock("billing/exchange-rates").owner("refresh").acquire();
     blocker.lock("billing/ledger").shared().owner("refresh").acquire();
     reader.lock("billing/ledger").shared().owner("monthly-report").acquire();
-    reader.lock("billing/exchange-rates").owner("monthly-report").acquireAsync();
-    client.lock("billing/ledger").owner("import-4").acquireAsync();
+    var unusedReader = reader.lock("billing/exchange-rates").owner("monthly-report").acquireAsync();
+    var unusedWriter = client.lock("billing/ledger").owner("import-4").acquireAsync();
     Queues.await(client, "billing/ledger", 1);
     Queues.await(client, "billing/exchange-rates", 1);
     for (String token : List.of(TEAM_TOKEN, ADMIN_TOKEN)) {

@@ -448,7 +448,7 @@ class ConsoleTest extends ConsoleFixture {
     browser.page().fill("#until", "2020-01-01T00:00");
     press("Show");
     browser.await(text("#history") + ".includes('No hold is on record in this range')");
-    assertThat(browser.page().url()).endsWith("?until=2020-01-01T00%3A00%3A00Z");
+    assertThat(browser.page().url()).endsWith("?until=2020-01-01T00%3A00%3A59.999Z");
     String since = shown.get(3).split("\\|", -1)[1].replace(' ', 'T') + "Z";
     go("#/lock/paged?since=" + since);
     browser.await(rows + ".startsWith('30|')");

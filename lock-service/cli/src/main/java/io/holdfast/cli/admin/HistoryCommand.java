@@ -87,7 +87,8 @@ public final class HistoryCommand implements Callable<Integer> {
 
   @Option(
       names = "--json",
-      description = "Print one JSON object, without the fields that are unknown.")
+      description =
+          "Print one JSON object, without the fields that are unknown. Its firstIndex and firstTime say where the peer's recent events begin, not its history.")
   private boolean json;
 
   private final DateTimeFormatter withMillis =

@@ -7,8 +7,11 @@ import io.holdfast.service.history.HoldRow.Position;
 import io.holdfast.service.history.Missing;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,9 @@ final class Found {
   /** The latest first. A hold that is both in memory and in the file appears once. */
   final NavigableMap<Position, HoldRow> ended = new TreeMap<>(Comparator.reverseOrder());
 
+  /** Those of the file whose time of grant is unknown. */
+  private final Map<Position, HoldRow> undated = new HashMap<>();
+
   /** Where the file's part stops; null if it has no more. */
   @Nullable Position next;
 
@@ -33,6 +39,30 @@ final class Found {
     this.index = index;
     this.open = new ArrayList<>(open);
     this.missing = new ArrayList<>(missing);
+  }
+
+  /** Adds an ended hold of the file. */
+  void add(HoldRow hold) {
+    Position position = Objects.requireNonNull(hold.end()).position();
+    ended.put(position, hold);
+    if (hold.start().millis() == 0) {
+      undated.put(position, hold);
+    }
+  }
+
+  /**
+   * The log had this entry only after the range, so a grant of unknown time from there on is later
+   * too.
+   */
+  void excludeUndatedFrom(long index) {
+    open.removeIf(hold -> hold.start().millis() == 0 && hold.start().index() >= index);
+    undated.forEach(
+        (position, hold) -> {
+          if (hold.start().index() >= index) {
+            ended.remove(position);
+          }
+        });
+    undated.keySet().retainAll(ended.keySet());
   }
 
   Found copy() {

@@ -206,12 +206,15 @@ final class HoldStore {
       if (millis != 0 && millis + disorderMillis < query.sinceMillis()) {
         return null;
       }
+      if (millis - disorderMillis > query.untilMillis()) {
+        found.excludeUndatedFrom(ended.index());
+      }
       boolean wanted = ended.lock().equals(lock) && query.overlaps(ended.hold());
       if (reached != null && ((wanted && holds == query.max()) || steps >= STEPS_MAX)) {
         return reached;
       }
       if (wanted) {
-        found.ended.put(ended.end().position(), ended.hold());
+        found.add(ended.hold());
         holds++;
       }
       reached = ended.end().position();

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the events of the log into holds. Every ended hold goes to the memory. It also goes to the
- * file, unless it was released within a second.
+ * Turns the events of the log into holds. An ended hold goes to the memory if its start is known,
+ * and to the file, unless it was released within a second.
  */
 final class HoldTracker {
   static final long QUICK_MILLIS = 1_000;
@@ -190,7 +190,9 @@ final class HoldTracker {
             .started(start)
             .ended(new HoldRow.End(lastEnd, timed.millis(), cause));
     Ended ended = new Ended(freed.lock().value(), hold);
-    recent.add(ended);
+    if (start != null) {
+      recent.add(ended); // Otherwise only the file can tell whether it had begun by a time.
+    }
     // A replay passes through hours in a second, so the times in the log count too.
     boolean quick = unwritten != null && timed.millis() - hold.start().millis() < QUICK_MILLIS;
     if (!quick || cause != Cause.RELEASED) {

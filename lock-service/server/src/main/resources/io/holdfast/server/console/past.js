@@ -105,8 +105,8 @@ export function past(app, lock, query) {
 
   function select(event) {
     event.preventDefault();
-    const instant = (value) => (value === "" ? "" : `${value}:00Z`);
-    range = { since: instant(typed.since), until: instant(typed.until) };
+    const instant = (minute, seconds) => (minute === "" ? "" : `${minute}:${seconds}Z`);
+    range = { since: instant(typed.since, "00"), until: instant(typed.until, "59.999") };
     history.replaceState(null, "", link("lock", lock, range));
     turn([]);
   }
@@ -117,7 +117,7 @@ export function past(app, lock, query) {
   function rows(known, { data: page, problem, outdated }) {
     if (problem !== null) {
       return notice("warn", "The history could not be read.",
-        h("p", null, problem.status === 404 ? "This peer runs an older version." : `${problem.message}.`));
+        h("p", null, problem.status === 404 ? "This peer runs an older version." : `${problem.field} ${problem.message}.`.trim()));
     }
     if (page === null || outdated) {
       return h("p", { class: "quiet" }, "Loading...");

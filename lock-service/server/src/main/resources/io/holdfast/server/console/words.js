@@ -57,5 +57,5 @@ export function shell(text) {
 
 /** The time of day, to the second. */
 export function clock(date) {
-  return date.toLocaleTimeString("en-GB");
+  return date.toLocaleTimeString("en-GB", { timeZoneName: "short" });
 }

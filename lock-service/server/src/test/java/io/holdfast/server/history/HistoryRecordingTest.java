@@ -26,7 +26,9 @@ import io.holdfast.service.history.Missing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -78,6 +80,29 @@ class HistoryRecordingTest {
     log.free(LOCK, FreeCause.RELEASED, token);
 
     assertThat(read(all(LOCK)).holds()).extracting(HoldRow::start).containsExactly(start);
+    assertThat(pages(LOCK, 0, FIRST_MILLIS - 1, 10)).isEmpty();
+  }
+
+  @Test
+  void aGrantOfUnknownTimeIsNotInARangeThatAnEarlierHoldOutlasted() {
+    long earlier = log.hold(LOCK, 5_000);
+    restart();
+    long missed = ++log.index;
+    HoldRow open = HoldRow.of(ScriptedLog.holder(missed), "");
+    HistoryQuery duringEarlier =
+        new HistoryQuery(LockName.of(LOCK), 0, FIRST_MILLIS + 1, 10, HistoryQuery.FIRST);
+    assertThat(read(duringEarlier, open).holds())
+        .extracting(HoldRow::token)
+        .containsExactly(earlier);
+
+    log.millis += 60_000;
+    log.free(LOCK, FreeCause.RELEASED, missed);
+
+    assertThat(read(duringEarlier).holds()).extracting(HoldRow::token).containsExactly(earlier);
+    long between = FIRST_MILLIS + 10_000;
+    assertThat(pages(LOCK, between, between, 10))
+        .extracting(HoldRow::token)
+        .containsExactly(missed);
   }
 
   @Test
@@ -183,10 +208,12 @@ class HistoryRecordingTest {
   void pagesOfAnySizeAndRangeListEachOverlappingHoldOnce() {
     Random random = new Random(1);
     List<Long> open = new ArrayList<>();
+    Map<Long, Long> grantedMillis = new HashMap<>();
     for (int i = 0; i < 600; i++) {
       log.millis += random.nextInt(1_500) - (i == 300 ? 30_000 : 0); // A leader's clock is slow.
       if (open.size() < 3 || random.nextBoolean()) {
         open.add(log.grant(LOCK));
+        grantedMillis.put(log.index, log.millis);
       } else {
         Collections.shuffle(open, random);
         log.free(LOCK, FreeCause.RELEASED, open.remove(0), open.remove(0));
@@ -202,10 +229,16 @@ class HistoryRecordingTest {
     for (int i = 0; i < 100; i++) {
       long since = FIRST_MILLIS + random.nextInt(400_000);
       long until = since + random.nextInt(100_000);
-      assertThat(pages(LOCK, since, until, 1 + random.nextInt(30)))
+      List<HoldRow> listed = pages(LOCK, since, until, 1 + random.nextInt(30));
+      // Only a hold whose start the restart has lost may be listed although it began later.
+      assertThat(listed)
           .isEqualTo(
               whole.stream()
                   .filter(it -> it.start().millis() <= until && it.end().millis() >= since)
+                  .filter(
+                      it ->
+                          grantedMillis.getOrDefault(it.token(), 0L) <= until
+                              || listed.contains(it))
                   .toList());
     }
   }
