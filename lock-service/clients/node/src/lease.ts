@@ -1,10 +1,13 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 
 /**
- * What all leases have. A lease keeps the process alive until it is released or lost. Its disposal
- * is a release that rejects only if the lease was lost.
+ * One hold of a lock. It keeps the process alive until it is released or lost. Its disposal is a
+ * release that rejects only if the lease was lost.
  */
-export interface LeaseState extends AsyncDisposable {
+export interface Lease extends AsyncDisposable {
+  readonly lock: string;
+  /** The fencing token. Send it with each write, to a resource that rejects a lower one. */
+  readonly token: number;
   /**
    * Is aborted with a `LeaseLostError` when the lease is lost or the client is closed, but not by a
    * release. That of a job also follows the `signal` of its call. After blocking work, a reference
@@ -25,12 +28,8 @@ export interface LeaseState extends AsyncDisposable {
   release(): Promise<void>;
 }
 
-/** One hold of a lock. */
-export interface Lease extends LeaseState {
-  readonly lock: string;
-  /** The fencing token. Send it with each write, to a resource that rejects a lower one. */
-  readonly token: number;
-}
+/** What all leases have. */
+export type LeaseState = Omit<Lease, "lock" | "token">;
 
 /** The holds of several locks. It is lost with any of them, and keeps the others until its release. */
 export interface MultiLease extends LeaseState {

@@ -49,8 +49,8 @@ class DeclarationsTest {
     assertThat(Declarations.NODE.of(Release.CHECKOUT).all())
         .contains(
             "node: BusyError extends RefusedError",
-            "node: Client has acquire(: string, : LockOptions = {}): Promise<Lease>",
-            "node: Client has once<T>(: string, : JobOptions, : (: JobLease) => T): Promise<JobResult<Awaited<T>>>",
+            "node: Client has acquire(: string, ?: LockOptions): Promise<Lease>",
+            "node: Client has once<T>(: UnlessObservableOrGenerator<string, T>, : JobOptions, : (: JobLease) => T): Promise<JobResult<Awaited<T>>>",
             "node: JobResult has \"superseded\"",
             "node: Lease has readonly token: number",
             "node: WaitOptions has waitMillis?: number | undefined")
