@@ -85,8 +85,11 @@ async function end(value: Duplex, { session, terms }: Enclosing): Promise<void> 
     throw refusal("a standard stream", remedy);
   const isWritten = (): boolean => value.writableEnded || value.listenerCount("unpipe") > 0;
   // If nothing reads a connection, its work is what is sent. Other streams stall unless they are read.
-  const isConnection = value instanceof net.Socket || has(value, "respond");
-  const isSent = isConnection && value.readableFlowing === null && isWritten();
+  const isConnection = value instanceof net.Socket || has(value, "sendTrailers");
+  const isSent =
+    isConnection &&
+    isWritten() &&
+    value.listenerCount("data") + value.listenerCount("readable") === 0;
   const isReadable = stream.isReadable(value) === true && !isSent;
   if (isReadable && (value.readableFlowing === null || fields.locked === false)) {
     // The caller never gets it, and so can neither close it nor catch its error.

@@ -207,7 +207,8 @@ test("a socket that is written to needs no reader, but keeps the lock for one", 
   const socket = net.connect((server.address() as net.AddressInfo).port, "127.0.0.1");
   t.after(() => [socket.destroy(), server.close()]);
   const [far] = (await once(server, "connection")) as [net.Socket];
-  await client.withLock("a", () => Readable.from("hello").pipe(socket));
+  far.write("unread");
+  await client.withLock("a", () => Readable.from("hello").pipe(socket.pause()));
   assert.equal((await far.toArray()).join(""), "hello");
 
   let reply = "";
@@ -223,14 +224,18 @@ test("a socket that is written to needs no reader, but keeps the lock for one", 
   assert.equal(reply, "reply");
 });
 
-test("an HTTP/2 response whose client has left frees the lock", async (t) => {
+test("an HTTP/2 upload is sent, and a response whose client has left frees the lock", async (t) => {
   const client = (await FakePeer.start(t)).client();
   const server = http2.createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const caller = http2.connect(`http://127.0.0.1:${(server.address() as net.AddressInfo).port}`);
   t.after(() => server.close());
-  caller.request();
-  const [, response] = (await once(server, "request")) as [unknown, http2.Http2ServerResponse];
+  const asked = once(server, "request") as Promise<[Readable, http2.Http2ServerResponse]>;
+  await client.withLock("a", () =>
+    Readable.from("body").pipe(caller.request({ ":method": "PUT" })),
+  );
+  const [request, response] = await asked;
+  assert.equal(String(await once(request, "data")), "body");
   caller.destroy();
   await once(response, "close");
   assert.equal(await client.withLock("a", () => response.end("late")), response);
