@@ -431,8 +431,8 @@ public final class AdminClient {
         if (problem.code().equals(ErrorCode.NOT_FOUND.wireName())) {
           continue;
         }
-        if (peer.equals(this)) {
-          throw problem; // It has tried every endpoint.
+        if (peer.equals(this) || problem.kind() == Problem.Kind.REFUSED) {
+          throw problem; // No other endpoint can do better.
         }
         failure = problem;
       }

@@ -58,6 +58,9 @@ final class HoldTracker {
 
   private Position lastEnd = new Position(0, 0);
 
+  /** When the events resumed after the last gap. */
+  private long gapMillis;
+
   /** How far the events are taken. */
   private Progress progress = new Progress(0, 0, 0);
 
@@ -81,6 +84,7 @@ final class HoldTracker {
       flush();
       after = slice.after();
       queuedMillis.clear();
+      gapMillis = firstMillis;
       recent.missedUntil(firstMillis);
     }
     if (after == slice.after()) {
@@ -190,8 +194,11 @@ final class HoldTracker {
             .started(start)
             .ended(new HoldRow.End(lastEnd, timed.millis(), cause));
     Ended ended = new Ended(freed.lock().value(), hold);
-    if (start != null) {
-      recent.add(ended); // Otherwise only the file can tell whether it had begun by a time.
+    if (start == null) {
+      // Only the file can tell whether it had begun by a time, and it lacks a quick hold.
+      recent.missedUntil(Math.min(timed.millis(), gapMillis + QUICK_MILLIS));
+    } else {
+      recent.add(ended);
     }
     // A replay passes through hours in a second, so the times in the log count too.
     boolean quick = unwritten != null && timed.millis() - hold.start().millis() < QUICK_MILLIS;

@@ -84,6 +84,21 @@ class HistoryRecordingTest {
   }
 
   @Test
+  void aQuickHoldThatSpansASnapshotIsReportedAsMissingAfterAReplay() {
+    long token = log.grant(LOCK);
+    slices.clear();
+    log.grant("other");
+    log.millis += 500;
+    log.free(LOCK, FreeCause.RELEASED, token);
+    restart();
+    slices.forEach(slice -> tracker.take(slice, nowNanos, log.millis));
+
+    HistoryPage page =
+        read(new HistoryQuery(LockName.of(LOCK), log.millis, log.millis, 10, HistoryQuery.FIRST));
+    assertThat(page.missing()).extracting(Missing::reason).contains(Missing.Reason.QUICK_HOLDS);
+  }
+
+  @Test
   void aGrantOfUnknownTimeIsNotInARangeThatAnEarlierHoldOutlasted() {
     long earlier = log.hold(LOCK, 5_000);
     restart();
