@@ -79,7 +79,7 @@ jobs:
           cache: maven
       - env:
           GH_TOKEN: ${{ github.token }}
-        run: source .ci/tools && use_maven && .ci/nightly-index chaos-index
+        run: .ci/nightly-index chaos-index
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: chaos-index
@@ -165,7 +165,7 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - run: source .ci/tools && use_maven && .ci/readme mac
+      - run: .ci/readme mac
       - name: Keep the reports
         if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0

@@ -138,7 +138,7 @@ func (s *session) close() error {
 	if end, _ := ctx.Deadline(); r == nil {
 		settled := (*task)(nil).start(func() error { s.periodRequests.Wait(); return nil })
 		s.awaitLocked(end, settled.done)
-		s.awaitKeepsLocked(end) // These give back what the withdrawals have found.
+		s.awaitKeepsLocked(end)                     // These give back what the withdrawals have found.
 		soon := time.Now().Add(time.Until(end) / 4) // Freeing the other locks matters more.
 		for _, r := range s.releases {
 			if r.atMaxHold { // The end of the session would give the hold another cause.
