@@ -45,7 +45,8 @@ final class Peers implements AutoCloseable {
     Peers peers = new Peers(Files.createTempDirectory("holdfast-conformance"));
     boolean started = false;
     try {
-      peers.launch(3, List.of());
+      // A new leader restarts the pause, so the usual one could outlast a scenario's deadline.
+      peers.launch(3, List.of("lock.overtake-pause-millis = 2000"));
       peers.launch(1, List.of());
       peers.launch(1, peers.security());
       started = true;
