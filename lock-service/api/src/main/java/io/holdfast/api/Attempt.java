@@ -7,9 +7,4 @@ package io.holdfast.api;
  * @param number 1 for the first attempt; above that, an earlier one may have done part of the work
  * @param unconfirmed whether the work must wait for the answer to a {@link Request.Start}
  */
-public record Attempt(long periodMillis, int number, boolean unconfirmed) {
-  /** An attempt whose work may begin at once. */
-  public Attempt(long periodMillis, int number) {
-    this(periodMillis, number, false);
-  }
-}
+public record Attempt(long periodMillis, int number, boolean unconfirmed) {}

@@ -116,28 +116,6 @@ public sealed interface Event extends ServerMessage {
       boolean cached,
       @Nullable Attempt attempt)
       implements Event {
-    /** The grant of a hold without a period. */
-    public Granted(
-        long session,
-        RequestId requestId,
-        String lock,
-        long token,
-        long index,
-        boolean ended,
-        boolean cached) {
-      this(session, requestId, lock, token, index, ended, cached, null);
-    }
-
-    /** The grant of a hold that is not cached. */
-    public Granted(
-        long session, RequestId requestId, String lock, long token, long index, boolean ended) {
-      this(session, requestId, lock, token, index, ended, false);
-    }
-
-    /** A grant that is reported as it happens. */
-    public Granted(long session, RequestId requestId, String lock, long token, long index) {
-      this(session, requestId, lock, token, index, false);
-    }
 
     @Override
     public Type type() {
@@ -153,10 +131,6 @@ public sealed interface Event extends ServerMessage {
   record GrantedAll(
       long session, RequestId requestId, List<Grant> grants, long index, boolean ended)
       implements Event {
-    /** Grants that are reported as they happen. */
-    public GrantedAll(long session, RequestId requestId, List<Grant> grants, long index) {
-      this(session, requestId, grants, index, false);
-    }
 
     public GrantedAll {
       grants = List.copyOf(grants);
@@ -247,32 +221,6 @@ public sealed interface Event extends ServerMessage {
       String client,
       @Nullable Cause cause)
       implements Event {
-    /** A change without time, client and cause. */
-    public LockChanged(
-        long watch,
-        long index,
-        Change change,
-        String lock,
-        long session,
-        @Nullable String owner,
-        long token,
-        @Nullable String value,
-        boolean cached) {
-      this(watch, index, change, lock, session, owner, token, value, cached, 0, "", null);
-    }
-
-    /** A change that concerns no cached hold. */
-    public LockChanged(
-        long watch,
-        long index,
-        Change change,
-        String lock,
-        long session,
-        @Nullable String owner,
-        long token,
-        @Nullable String value) {
-      this(watch, index, change, lock, session, owner, token, value, false);
-    }
 
     @Override
     public Type type() {
@@ -330,10 +278,6 @@ public sealed interface Event extends ServerMessage {
    * @param cluster as in {@link Reply.Welcome}; the event also comes when the peer learns it
    */
   record LeaderChanged(@Nullable LeaderHint leader, @Nullable String cluster) implements Event {
-    /** Without the identity of the cluster. */
-    public LeaderChanged(@Nullable LeaderHint leader) {
-      this(leader, null);
-    }
 
     @Override
     public Type type() {

@@ -26,69 +26,6 @@ public record Holder(
     boolean cached,
     long keptMillisLeft,
     boolean revoked) {
-  /** A holder that is not revoked. */
-  public Holder(
-      long session,
-      String owner,
-      FencingToken token,
-      AcquireMode mode,
-      long grantedAt,
-      boolean kept,
-      long heldMillis,
-      String client,
-      boolean cached,
-      long keptMillisLeft) {
-    this(
-        session,
-        owner,
-        token,
-        mode,
-        grantedAt,
-        kept,
-        heldMillis,
-        client,
-        cached,
-        keptMillisLeft,
-        false);
-  }
-
-  /** A holder without the end of its keep. */
-  public Holder(
-      long session,
-      String owner,
-      FencingToken token,
-      AcquireMode mode,
-      long grantedAt,
-      boolean kept,
-      long heldMillis,
-      String client,
-      boolean cached) {
-    this(session, owner, token, mode, grantedAt, kept, heldMillis, client, cached, 0);
-  }
-
-  /** A holder that is not cached. */
-  public Holder(
-      long session,
-      String owner,
-      FencingToken token,
-      AcquireMode mode,
-      long grantedAt,
-      boolean kept,
-      long heldMillis,
-      String client) {
-    this(session, owner, token, mode, grantedAt, kept, heldMillis, client, false);
-  }
-
-  /** A holder without time and client, as the log has it. */
-  public Holder(
-      long session,
-      String owner,
-      FencingToken token,
-      AcquireMode mode,
-      long grantedAt,
-      boolean kept) {
-    this(session, owner, token, mode, grantedAt, kept, 0, "");
-  }
 
   /** The same holder with the time for which it has held the lock, and its client. */
   public Holder seen(long millis, String by) {

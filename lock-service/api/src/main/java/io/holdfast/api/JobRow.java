@@ -26,15 +26,4 @@ public record JobRow(
   public JobRow {
     waiters = List.copyOf(waiters);
   }
-
-  /** A row without a status. */
-  public JobRow(
-      String lock,
-      JobRecord job,
-      boolean overdue,
-      @Nullable Holder holder,
-      List<Waiter> waiters,
-      int waiting) {
-    this(lock, job, overdue, holder, waiters, waiting, null);
-  }
 }

@@ -24,28 +24,4 @@ public record PeerRow(
     int supportedLevel,
     @Nullable PeerBuild build,
     long roundTripMicros,
-    @Nullable String linkFailure) {
-  /** A row that says nothing about the link. */
-  public PeerRow(
-      String peer,
-      @Nullable String clientAddress,
-      PeerRole role,
-      long matchIndex,
-      long lag,
-      long silentMillis,
-      int supportedLevel,
-      @Nullable PeerBuild build) {
-    this(peer, clientAddress, role, matchIndex, lag, silentMillis, supportedLevel, build, -1, null);
-  }
-
-  /** A row whose level and build are unknown. */
-  public PeerRow(
-      String peer,
-      @Nullable String clientAddress,
-      PeerRole role,
-      long matchIndex,
-      long lag,
-      long silentMillis) {
-    this(peer, clientAddress, role, matchIndex, lag, silentMillis, -1, null);
-  }
-}
+    @Nullable String linkFailure) {}

@@ -36,20 +36,6 @@ public sealed interface Reply {
       @Nullable String cluster,
       int enabledLevel)
       implements Reply {
-    /** Without the enabled level. */
-    public Welcome(
-        String peer,
-        @Nullable LeaderHint leader,
-        ServerLimits limits,
-        int level,
-        @Nullable String cluster) {
-      this(peer, leader, limits, level, cluster, 0);
-    }
-
-    /** Without the identity of the cluster. */
-    public Welcome(String peer, @Nullable LeaderHint leader, ServerLimits limits, int level) {
-      this(peer, leader, limits, level, null);
-    }
 
     @Override
     public ReplyKind kind() {
@@ -84,16 +70,6 @@ public sealed interface Reply {
       implements Reply {
     public KeptAlive {
       lost = List.copyOf(lost);
-    }
-
-    /** Without lost holds. */
-    public KeptAlive(long session, long ttlMillis, long index) {
-      this(session, ttlMillis, index, List.of(), 0);
-    }
-
-    /** Without a log index. */
-    public KeptAlive(long session, long ttlMillis) {
-      this(session, ttlMillis, 0);
     }
 
     @Override
@@ -158,17 +134,6 @@ public sealed interface Reply {
       boolean cached,
       @Nullable Attempt attempt)
       implements Reply {
-    /** The grant of a hold without a period. */
-    public Granted(
-        String lock,
-        long token,
-        long session,
-        long index,
-        boolean repeated,
-        @Nullable Boolean held,
-        boolean cached) {
-      this(lock, token, session, index, repeated, held, cached, null);
-    }
 
     /** The grant of a hold that is not cached. */
     public Granted(
@@ -178,17 +143,12 @@ public sealed interface Reply {
         long index,
         boolean repeated,
         @Nullable Boolean held) {
-      this(lock, token, session, index, repeated, held, false);
-    }
-
-    /** An answer that does not say whether the hold still stands. */
-    public Granted(String lock, long token, long session, long index, boolean repeated) {
-      this(lock, token, session, index, repeated, null);
+      this(lock, token, session, index, repeated, held, false, null);
     }
 
     /** A first answer. */
     public Granted(String lock, long token, long session, long index) {
-      this(lock, token, session, index, false);
+      this(lock, token, session, index, false, null);
     }
 
     @Override
@@ -205,14 +165,10 @@ public sealed interface Reply {
   record GrantedAll(
       List<Grant> grants, long session, long index, boolean repeated, @Nullable Boolean held)
       implements Reply {
-    /** An answer that does not say whether the holds still stand. */
-    public GrantedAll(List<Grant> grants, long session, long index, boolean repeated) {
-      this(grants, session, index, repeated, null);
-    }
 
     /** A first answer. */
     public GrantedAll(List<Grant> grants, long session, long index) {
-      this(grants, session, index, false);
+      this(grants, session, index, false, null);
     }
 
     public GrantedAll {
@@ -282,11 +238,6 @@ public sealed interface Reply {
       implements Reply {
     public JobPage {
       jobs = List.copyOf(jobs);
-    }
-
-    /** The answer to a request without a filter. */
-    public JobPage(List<JobRow> jobs, boolean more, long index) {
-      this(jobs, more, index, null);
     }
 
     @Override
@@ -570,18 +521,6 @@ public sealed interface Reply {
       implements Reply {
     public ClusterState {
       peers = List.copyOf(peers);
-    }
-
-    /** Without the enabled level. */
-    public ClusterState(
-        String peer,
-        @Nullable LeaderHint leader,
-        long term,
-        long commitIndex,
-        long appliedIndex,
-        List<PeerRow> peers,
-        @Nullable String degraded) {
-      this(peer, leader, term, commitIndex, appliedIndex, peers, degraded, -1);
     }
 
     @Override

@@ -220,38 +220,6 @@ public sealed interface Request {
       using = List.copyOf(using);
     }
 
-    /** An acquire that names no period. */
-    public Acquire(
-        long session,
-        long ttlMillis,
-        @Nullable RequestId requestId,
-        long acknowledgedBelow,
-        String lock,
-        String owner,
-        AcquireMode mode,
-        long waitMillis,
-        long holdMillis,
-        @Nullable String waiter,
-        @Nullable String traceparent,
-        boolean cached,
-        List<Grant> using) {
-      this(
-          session,
-          ttlMillis,
-          requestId,
-          acknowledgedBelow,
-          lock,
-          owner,
-          mode,
-          waitMillis,
-          holdMillis,
-          waiter,
-          traceparent,
-          cached,
-          using,
-          null);
-    }
-
     /** An acquire that involves no cached hold. */
     public Acquire(
         long session,
@@ -278,7 +246,8 @@ public sealed interface Request {
           waiter,
           traceparent,
           false,
-          List.of());
+          List.of(),
+          null);
     }
 
     /** An acquire without a longest hold, a waiter and a trace. */

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 /** The time, client and cause of a watch's event. */
 class EventDetailsTest {
   private static final Event.LockChanged PLAIN =
-      new Event.LockChanged(1, 9, Event.Change.EXPIRED, "a", 3, "main", 5, null);
+      new Event.LockChanged(
+          1, 9, Event.Change.EXPIRED, "a", 3, "main", 5, null, false, 0, "", null);
   private static final Event.LockChanged DETAILED =
       new Event.LockChanged(
           1,

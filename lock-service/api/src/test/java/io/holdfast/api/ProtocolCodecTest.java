@@ -232,7 +232,7 @@ class ProtocolCodecTest {
     List<Grant> using = List.of(new Grant("b", 3));
     Request cached =
         new Request.Acquire(
-            5, 0, null, 0, "a", "o", AcquireMode.shared(), -1, 0, "t", null, true, using);
+            5, 0, null, 0, "a", "o", AcquireMode.shared(), -1, 0, "t", null, true, using, null);
     Request all = new Request.AcquireAll(5, null, 0, List.of("a"), "o", -1, 0, "t", null, using);
     for (Request request : List.of(cached, all)) {
       RequestMessage message = new RequestMessage(7, request);

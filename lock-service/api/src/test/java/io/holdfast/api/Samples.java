@@ -6,7 +6,7 @@ import java.util.List;
 /** One of everything, at least. */
 final class Samples {
   private static final long PERIOD = 1_780_362_000_000L;
-  private static final Attempt ATTEMPT = new Attempt(PERIOD, 2);
+  private static final Attempt ATTEMPT = new Attempt(PERIOD, 2, false);
   private static final Run RUN =
       new Run(
           PERIOD,
@@ -24,7 +24,18 @@ final class Samples {
   private static final LeaderHint LEADER = new LeaderHint("p2", "host-2:7070");
   private static final List<Holder> HOLDERS =
       List.of(
-          new Holder(5, "worker-1", new FencingToken(41), AcquireMode.shared(), 0, false),
+          new Holder(
+              5,
+              "worker-1",
+              new FencingToken(41),
+              AcquireMode.shared(),
+              0,
+              false,
+              0,
+              "",
+              false,
+              0,
+              false),
           new Holder(
               9,
               "größe \uD83D\uDD12",
@@ -33,9 +44,22 @@ final class Samples {
               97,
               true,
               4_000,
-              "nightly.sh on größe-3"),
+              "nightly.sh on größe-3",
+              false,
+              0,
+              false),
           new Holder(
-              6, "t1-1", new FencingToken(43), AcquireMode.shared(), 98, false, 0, "", true));
+              6,
+              "t1-1",
+              new FencingToken(43),
+              AcquireMode.shared(),
+              98,
+              false,
+              0,
+              "",
+              true,
+              0,
+              false));
 
   static final List<Request> REQUESTS =
       List.of(
@@ -143,15 +167,17 @@ final class Samples {
 
   static final List<Reply> REPLIES =
       List.of(
-          new Reply.Welcome("p1", LEADER, new ServerLimits(1_000, 86_400_000, 1024, 1 << 20), 0),
-          new Reply.Welcome("p1", null, new ServerLimits(1_000, 86_400_000, 1024, 1 << 20), 0),
-          new Reply.Welcome("p1", null, new ServerLimits(1_000, 86_400_000, 9, 99), 1),
+          new Reply.Welcome(
+              "p1", LEADER, new ServerLimits(1_000, 86_400_000, 1024, 1 << 20), 0, null, 0),
+          new Reply.Welcome(
+              "p1", null, new ServerLimits(1_000, 86_400_000, 1024, 1 << 20), 0, null, 0),
+          new Reply.Welcome("p1", null, new ServerLimits(1_000, 86_400_000, 9, 99), 1, null, 0),
           new Reply.SessionOpened(5, 10_000, false),
           new Reply.SessionOpened(5, 10_000, true),
-          new Reply.Welcome("p1", null, new ServerLimits(1_000, 86_400_000, 9, 99), 4, "00ff"),
+          new Reply.Welcome("p1", null, new ServerLimits(1_000, 86_400_000, 9, 99), 4, "00ff", 0),
           new Reply.Welcome("p1", null, new ServerLimits(1_000, 86_400_000, 9, 99), 7, "00ff", 6),
-          new Reply.KeptAlive(5, 10_000),
-          new Reply.KeptAlive(5, 10_000, 77),
+          new Reply.KeptAlive(5, 10_000, 0, List.of(), 0),
+          new Reply.KeptAlive(5, 10_000, 77, List.of(), 0),
           new Reply.KeptAlive(
               5, 10_000, 77, List.of(new LostHold("a", 3, Event.Revocation.HOLD_EXPIRED)), 2),
           new Reply.Granted("orders/42", 41, 5, 1_000, true, false),
@@ -164,8 +190,8 @@ final class Samples {
           new Reply.Attached(5, List.of(new Grant("a", 1), new Grant("b", 7))),
           new Reply.Granted("orders/42", 41, 5, 1_000),
           new Reply.GrantedAll(List.of(new Grant("a", 1), new Grant("b", 7)), 5, 1_000),
-          new Reply.Granted("orders/42", 41, 5, 1_000, true),
-          new Reply.GrantedAll(List.of(new Grant("a", 1)), 5, 1_000, true),
+          new Reply.Granted("orders/42", 41, 5, 1_000, true, null),
+          new Reply.GrantedAll(List.of(new Grant("a", 1)), 5, 1_000, true, null),
           new Reply.Queued("orders/42", 3, 5),
           new Reply.Busy("orders/42", HOLDERS, 5),
           new Reply.Busy("orders/42", List.of(), 5, true),
@@ -221,9 +247,11 @@ final class Samples {
               99,
               98,
               List.of(
-                  new PeerRow("p1", "host-1:7070", PeerRole.FOLLOWER, 98, 1, 12),
-                  new PeerRow("p2", null, PeerRole.UNKNOWN, 0, 0, -1)),
-              "disk failed"),
+                  new PeerRow(
+                      "p1", "host-1:7070", PeerRole.FOLLOWER, 98, 1, 12, -1, null, -1, null),
+                  new PeerRow("p2", null, PeerRole.UNKNOWN, 0, 0, -1, -1, null, -1, null)),
+              "disk failed",
+              -1),
           new Reply.ClusterState(
               "p1",
               null,
@@ -232,9 +260,27 @@ final class Samples {
               98,
               List.of(
                   new PeerRow(
-                      "p1", null, PeerRole.FOLLOWER, 98, 1, 12, 8, new PeerBuild("1.0", "c0ffee")),
+                      "p1",
+                      null,
+                      PeerRole.FOLLOWER,
+                      98,
+                      1,
+                      12,
+                      8,
+                      new PeerBuild("1.0", "c0ffee"),
+                      -1,
+                      null),
                   new PeerRow(
-                      "p2", null, PeerRole.UNKNOWN, 0, 0, -1, 0, new PeerBuild("1.0", null))),
+                      "p2",
+                      null,
+                      PeerRole.UNKNOWN,
+                      0,
+                      0,
+                      -1,
+                      0,
+                      new PeerBuild("1.0", null),
+                      -1,
+                      null)),
               null,
               0),
           new Reply.ForceReleased("orders/42", 2, false),
@@ -251,7 +297,10 @@ final class Samples {
               ATTEMPT,
               null),
           new Reply.JobPage(
-              List.of(new JobRow("jobs/report", JOB, true, null, List.of(), 0)), true, 9),
+              List.of(new JobRow("jobs/report", JOB, true, null, List.of(), 0, null)),
+              true,
+              9,
+              null),
           new Reply.JobReset("jobs/report", JOB, true),
           new Reply.JobReset("jobs/report", null, false),
           new Reply.Started("jobs/report"),
@@ -278,27 +327,29 @@ final class Samples {
 
   static final List<Event> EVENTS =
       List.of(
-          new Event.Granted(5, RequestId.of(8), "orders/42", 42, 1_001),
-          new Event.Granted(5, RequestId.of("key"), "orders/42", 42, 1_001),
-          new Event.GrantedAll(5, RequestId.of(9), List.of(new Grant("a", 2)), 1_002),
+          new Event.Granted(5, RequestId.of(8), "orders/42", 42, 1_001, false, false, null),
+          new Event.Granted(5, RequestId.of("key"), "orders/42", 42, 1_001, false, false, null),
+          new Event.GrantedAll(5, RequestId.of(9), List.of(new Grant("a", 2)), 1_002, false),
           new Event.WaitEnded(5, RequestId.of(8), "orders/42", WaitEnd.TIMEOUT, List.of()),
           new Event.WaitEnded(5, RequestId.of(8), "orders/42", WaitEnd.TIMEOUT, HOLDERS),
           new Event.Revoked(5, "orders/42", "w", 42, 1_003, Event.Revocation.FORCED),
           new Event.Revoked(5, "orders/42", "w", 42, 1_003, Event.Revocation.HOLD_EXPIRED),
           new Event.SessionEnded(5, SessionEnd.EXPIRED),
-          new Event.LockChanged(3, 1_003, Event.Change.GRANTED, "a", 5, "w", 3, null),
-          new Event.LockChanged(3, 1_004, Event.Change.VALUE, "a", 0, null, 0, "v"),
+          new Event.LockChanged(
+              3, 1_003, Event.Change.GRANTED, "a", 5, "w", 3, null, false, 0, "", null),
+          new Event.LockChanged(
+              3, 1_004, Event.Change.VALUE, "a", 0, null, 0, "v", false, 0, "", null),
           new Event.WatchReset(3, 1_005),
-          new Event.LeaderChanged(LEADER),
-          new Event.LeaderChanged(null),
+          new Event.LeaderChanged(LEADER, null),
+          new Event.LeaderChanged(null, null),
           new Event.LeaderChanged(null, "00ff"),
           new Event.HoldsReset(5),
           new Event.Recall(5, "orders/42", 42),
           new Event.Cycle(5, "orders/42"),
-          new Event.Granted(5, RequestId.of(8), "orders/42", 42, 1_001, false, true),
+          new Event.Granted(5, RequestId.of(8), "orders/42", 42, 1_001, false, true, null),
           new Event.LockChanged(
-              1, 1_001, Event.Change.GRANTED, "orders/42", 5, "main", 42, null, true),
-          new Event.Granted(5, RequestId.of(8), "orders/42", 42, 1_001, true),
+              1, 1_001, Event.Change.GRANTED, "orders/42", 5, "main", 42, null, true, 0, "", null),
+          new Event.Granted(5, RequestId.of(8), "orders/42", 42, 1_001, true, false, null),
           new Event.GrantedAll(5, RequestId.of(9), List.of(new Grant("a", 2)), 1_002, true),
           new Event.Granted(3, RequestId.of(1), "jobs/report", 7, 9, false, false, ATTEMPT),
           new Event.WaitEnded(

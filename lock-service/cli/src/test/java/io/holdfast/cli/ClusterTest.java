@@ -434,7 +434,8 @@ public class ClusterTest {
   @Test
   void theLevelsOfAPeerThatDoesNotListThemComeFromItsWelcome() throws InterruptedException {
     AdminClient peer = AdminClient.plainAt(cluster.plan().clientAddresses().get(0), PATIENCE);
-    Reply.ClusterState former = new Reply.ClusterState("peer-1", null, 1, 1, 1, List.of(), null);
+    Reply.ClusterState former =
+        new Reply.ClusterState("peer-1", null, 1, 1, 1, List.of(), null, -1);
     assertThat(peer.levels(former).supported()).isEqualTo(Limits.FEATURE_LEVEL);
     assertThat(peer.levels(former).enabled()).isNotNegative();
   }

@@ -57,7 +57,11 @@ class AcquireAllTest {
         .line()
         .tell(
             new Event.GrantedAll(
-                Script.SESSION, idOf(sent), List.of(new Grant("a", 1), new Grant("b", 2)), 100));
+                Script.SESSION,
+                idOf(sent),
+                List.of(new Grant("a", 1), new Grant("b", 2)),
+                100,
+                false));
     assertThat(acquiring.join().leases()).extracting(Lease::token).containsExactly(1L, 2L);
   }
 

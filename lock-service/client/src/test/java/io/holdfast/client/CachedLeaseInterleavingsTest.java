@@ -71,7 +71,7 @@ class CachedLeaseInterleavingsTest {
       CompletableFuture<Lease> first = lock.acquireAsync();
       peer = script.line();
       peer.answer(
-          Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, false, null, true));
+          Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, false, null, true, null));
       first.join().close();
     }
 

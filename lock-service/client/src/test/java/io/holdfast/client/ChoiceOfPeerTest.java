@@ -38,8 +38,10 @@ class ChoiceOfPeerTest {
 
   private static Reply members(String... addresses) {
     List<PeerRow> peers =
-        Stream.of(addresses).map(it -> new PeerRow(it, it, PeerRole.FOLLOWER, 1, 0, 0)).toList();
-    return new Reply.ClusterState("p", null, 1, 1, 1, peers, null);
+        Stream.of(addresses)
+            .map(it -> new PeerRow(it, it, PeerRole.FOLLOWER, 1, 0, 0, -1, null, -1, null))
+            .toList();
+    return new Reply.ClusterState("p", null, 1, 1, 1, peers, null, -1);
   }
 
   /** Lets time pass in steps of 50 ms, with a stale read in each if asked for. */
@@ -227,7 +229,7 @@ class ChoiceOfPeerTest {
     Script.Line first = script.line();
     fail(script, "peer b:1", Failure.CUT_OFF);
 
-    first.tell(new Event.LeaderChanged(new LeaderHint("peer b:1", "b:1")));
+    first.tell(new Event.LeaderChanged(new LeaderHint("peer b:1", "b:1"), null));
     script.warmUp(client);
     script.advanceMillis(2 * Script.TTL_MILLIS);
 
@@ -260,7 +262,7 @@ class ChoiceOfPeerTest {
 
     script.failure = peer -> null;
     script.acquireAnswer = Script.granted("y", 5);
-    first.tell(new Event.LeaderChanged(new LeaderHint(first.peer, "a:1")));
+    first.tell(new Event.LeaderChanged(new LeaderHint(first.peer, "a:1"), null));
 
     assertThat(acquiring).isCompleted();
   }
@@ -356,7 +358,7 @@ class ChoiceOfPeerTest {
       world.advanceMillis(40_000);
       world.failure = peer -> null;
       world.acquireAnswer = Script.granted("y", 5);
-      open(world).forEach(line -> line.tell(new Event.LeaderChanged(null)));
+      open(world).forEach(line -> line.tell(new Event.LeaderChanged(null, null)));
       assertThat(open(world)).as("seed %d", seed).hasSize(1);
 
       open(world).get(0).breakOff();
@@ -453,7 +455,7 @@ class ChoiceOfPeerTest {
     Script.Line first = script.line();
     CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
     script.answersGreetings = false;
-    first.tell(new Event.LeaderChanged(new LeaderHint("other", "stranger:1")));
+    first.tell(new Event.LeaderChanged(new LeaderHint("other", "stranger:1"), null));
     first.breakOff();
     script.advanceMillis(10);
     Script.Line stranger = script.line();
@@ -475,7 +477,7 @@ class ChoiceOfPeerTest {
       world.failure = peer -> peer.equals("none") ? Failure.HUNG : null;
       HoldfastClient client = world.client("balancer:1");
       world.held(client.lock("x"));
-      world.line().tell(new Event.LeaderChanged(new LeaderHint("another", "member:1")));
+      world.line().tell(new Event.LeaderChanged(new LeaderHint("another", "member:1"), null));
       world.failure = peer -> peer.equals("none") || peer.equals("p0") ? Failure.HUNG : null;
       world.acquireAnswer = Script.granted("y", 5);
 
@@ -537,9 +539,9 @@ class ChoiceOfPeerTest {
       // A member's address that fails is followed by the balancer's.
       world.unreachable.add("b:1");
       world.held(client.lock("x"));
-      world.line().tell(new Event.LeaderChanged(new LeaderHint("peer c:1", "c:1")));
+      world.line().tell(new Event.LeaderChanged(new LeaderHint("peer c:1", "c:1"), null));
       world.warmUp(client);
-      world.line().tell(new Event.LeaderChanged(new LeaderHint("peer a:1", "a:1")));
+      world.line().tell(new Event.LeaderChanged(new LeaderHint("peer a:1", "a:1"), null));
       world.warmUp(client);
       assertThat(open(world)).extracting(line -> line.address).containsExactly("a:1");
       fail(world, "peer a:1", Failure.HUNG);

@@ -27,7 +27,8 @@ class ConvergenceTest {
   private static final Reply FORBIDDEN = Reply.Failed.of(ErrorCode.FORBIDDEN, "no");
   private static final Reply NOT_HOLDER = Reply.Failed.of(ErrorCode.NOT_HOLDER, "not held");
   private static final Reply QUEUED = new Reply.Queued("x", 1, SESSION);
-  private static final Reply CACHED = new Reply.Granted("x", 4, SESSION, 100, false, null, true);
+  private static final Reply CACHED =
+      new Reply.Granted("x", 4, SESSION, 100, false, null, true, null);
 
   private final Script script = new Script();
   private final HoldfastClient client = script.client("a:1");
@@ -205,7 +206,9 @@ class ConvergenceTest {
     CompletableFuture<Lease> idle = client.lock("y").cached().acquireAsync();
     script
         .line()
-        .answer(Request.Acquire.class, new Reply.Granted("y", 7, SESSION, 100, false, null, true));
+        .answer(
+            Request.Acquire.class,
+            new Reply.Granted("y", 7, SESSION, 100, false, null, true, null));
     idle.join().close();
     omitALossThatCannotBeChecked();
     assertThat(released()).containsExactly(7L);

@@ -142,6 +142,16 @@ class ForgottenGrantTest {
 
   private static Holder holder(String owner, long token) {
     return new Holder(
-        Script.SESSION, owner, new FencingToken(token), AcquireMode.exclusive(), 1, false);
+        Script.SESSION,
+        owner,
+        new FencingToken(token),
+        AcquireMode.exclusive(),
+        1,
+        false,
+        0,
+        "",
+        false,
+        0,
+        false);
   }
 }

@@ -79,7 +79,10 @@ class HoldTest {
     RequestMessage sent = script.line().last(Request.Acquire.class);
     script.line().answer(sent, new Reply.Queued("x", 0, Script.SESSION));
     script.advanceMillis(60_000);
-    script.line().tell(new Event.Granted(Script.SESSION, Script.idOf(sent), "x", 4, 200));
+    script
+        .line()
+        .tell(
+            new Event.Granted(Script.SESSION, Script.idOf(sent), "x", 4, 200, false, false, null));
     assertThat(acquiring.join().remaining()).isEqualTo(Duration.ofSeconds(3));
   }
 
@@ -192,7 +195,17 @@ class HoldTest {
   private static Reply heldBy(String owner, long token) {
     Holder holder =
         new Holder(
-            Script.SESSION, owner, new FencingToken(token), AcquireMode.exclusive(), 0, false);
+            Script.SESSION,
+            owner,
+            new FencingToken(token),
+            AcquireMode.exclusive(),
+            0,
+            false,
+            0,
+            "",
+            false,
+            0,
+            false);
     return new Reply.LockState("x", 0, token, List.of(holder), List.of(), 0, null, 100);
   }
 

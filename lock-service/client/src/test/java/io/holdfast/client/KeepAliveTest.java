@@ -47,7 +47,9 @@ class KeepAliveTest {
     script.advanceMillis(3_400);
     RequestMessage sent = script.line().last(Request.KeepAlive.class);
     script.advanceMillis(1_500);
-    script.line().answer(sent, new Reply.KeptAlive(Script.SESSION, Script.TTL_MILLIS));
+    script
+        .line()
+        .answer(sent, new Reply.KeptAlive(Script.SESSION, Script.TTL_MILLIS, 0, List.of(), 0));
 
     long sentAtMillis = 3_333;
     long lostAtMillis = sentAtMillis + 9_500;
@@ -80,7 +82,8 @@ class KeepAliveTest {
             line.listener.received(
                 List.of(
                     new io.holdfast.api.ServerMessage.Answer(
-                        sent.id(), new Reply.KeptAlive(Script.SESSION, Script.TTL_MILLIS)))));
+                        sent.id(),
+                        new Reply.KeptAlive(Script.SESSION, Script.TTL_MILLIS, 0, List.of(), 0)))));
     assertThat(lease.isValid()).isFalse();
     assertThat(told).hasSize(2);
   }
@@ -94,7 +97,9 @@ class KeepAliveTest {
     script.runtime.stall(Duration.ofSeconds(7));
     assertThat(lease.isValid()).isFalse();
 
-    script.line().answer(sent, new Reply.KeptAlive(Script.SESSION, Script.TTL_MILLIS));
+    script
+        .line()
+        .answer(sent, new Reply.KeptAlive(Script.SESSION, Script.TTL_MILLIS, 0, List.of(), 0));
     assertThat(lease.isValid()).isFalse();
     assertThat(told).containsExactly("at risk at 10400", "lost at 10400 EXPIRED");
   }
@@ -169,7 +174,9 @@ class KeepAliveTest {
     script.advanceMillis(3_400);
     RequestMessage asked = script.line().last(Request.KeepAlive.class);
     script.runtime.sleep(Duration.ofSeconds(12));
-    script.line().answer(asked, new Reply.KeptAlive(Script.SESSION, Script.TTL_MILLIS));
+    script
+        .line()
+        .answer(asked, new Reply.KeptAlive(Script.SESSION, Script.TTL_MILLIS, 0, List.of(), 0));
     assertThat(lease.isValid()).as("asked before it slept again").isFalse();
     script.answersKeepAlives = true;
     script.advanceMillis(3_400);

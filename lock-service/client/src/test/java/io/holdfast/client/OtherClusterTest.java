@@ -79,7 +79,7 @@ class OtherClusterTest {
     Lease lease = script.held(client.lock("x"));
     Script.Line own = script.line();
     script.cluster = "green";
-    own.tell(new Event.LeaderChanged(new LeaderHint("peer b:1", "b:1")));
+    own.tell(new Event.LeaderChanged(new LeaderHint("peer b:1", "b:1"), null));
     script.warmUp(client);
     assertThat(script.lines.get(1).address).isEqualTo("b:1");
     assertThat(script.lines.get(1).received).hasSize(1);

@@ -19,7 +19,9 @@ class RecallRaceTest {
   private void grantCached() {
     script
         .line()
-        .answer(Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, false, null, true));
+        .answer(
+            Request.Acquire.class,
+            new Reply.Granted("x", 4, SESSION, 100, false, null, true, null));
   }
 
   private void assertReleasesAtTheService(Lease lease) {

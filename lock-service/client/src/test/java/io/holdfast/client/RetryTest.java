@@ -108,7 +108,7 @@ class RetryTest {
     script.line().answer(Request.Acquire.class, new Reply.Queued("x", 0, Script.SESSION));
     assertThat(acquiring).isNotDone();
 
-    script.line().tell(new Event.Granted(Script.SESSION, id, "x", 4, 200));
+    script.line().tell(new Event.Granted(Script.SESSION, id, "x", 4, 200, false, false, null));
     assertThat(acquiring.join().token()).isEqualTo(4);
   }
 
@@ -116,7 +116,9 @@ class RetryTest {
   void grantThatOvertakesTheAnswerQueuedCounts() {
     CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
     RequestMessage request = script.line().last(Request.Acquire.class);
-    script.line().tell(new Event.Granted(Script.SESSION, idOf(request), "x", 4, 200));
+    script
+        .line()
+        .tell(new Event.Granted(Script.SESSION, idOf(request), "x", 4, 200, false, false, null));
     script.line().answer(request, new Reply.Queued("x", 0, Script.SESSION));
 
     assertThat(acquiring.join().token()).isEqualTo(4);
@@ -211,7 +213,9 @@ class RetryTest {
     script.line().answer(Request.Release.class, new Reply.Released("x"));
     assertThat(releasing).isCompleted();
 
-    script.line().tell(new Event.Granted(Script.SESSION, RequestId.of(2), "y", 1, 7));
+    script
+        .line()
+        .tell(new Event.Granted(Script.SESSION, RequestId.of(2), "y", 1, 7, false, false, null));
     CompletableFuture<Void> last = waiting.join().releaseAsync();
     assertThat(acknowledgedBy(script.line().last(Request.Release.class))).isEqualTo(4);
     assertThat(last).isNotDone();
@@ -248,7 +252,7 @@ class RetryTest {
       script.advanceMillis(10);
     }
 
-    script.line().tell(new Event.Granted(Script.SESSION, id, "x", 4, 200));
+    script.line().tell(new Event.Granted(Script.SESSION, id, "x", 4, 200, false, false, null));
     Lease lease = acquiring.join().orElseThrow();
     script
         .line()
@@ -415,7 +419,7 @@ class RetryTest {
         .answer(
             Request.Cluster.class,
             new Reply.ClusterState(
-                "p1", null, 1, 1, 1, List.of(peer("p1", "m1:1"), peer("p2", "m2:1")), null));
+                "p1", null, 1, 1, 1, List.of(peer("p1", "m1:1"), peer("p2", "m2:1")), null, -1));
     other.unreachable.addAll(List.of("one-name:7", "m1:1"));
     other.line().breakOff();
     other.advanceMillis(1_000);
@@ -425,7 +429,7 @@ class RetryTest {
   }
 
   private static PeerRow peer(String name, String address) {
-    return new PeerRow(name, address, PeerRole.FOLLOWER, 0, 0, 0);
+    return new PeerRow(name, address, PeerRole.FOLLOWER, 0, 0, 0, -1, null, -1, null);
   }
 
   @Test
@@ -542,7 +546,7 @@ class RetryTest {
     assertThat(first.open).isTrue();
     second.answer(
         Request.Hello.class,
-        new Reply.Welcome("p", null, new ServerLimits(200, 1_000, 10, 1_000), 0));
+        new Reply.Welcome("p", null, new ServerLimits(200, 1_000, 10, 1_000), 0, null, 0));
     assertThat(first.open).isFalse();
     assertThat(second.all(Request.Attach.class)).hasSize(1);
     assertThat(lease.isValid()).isTrue();

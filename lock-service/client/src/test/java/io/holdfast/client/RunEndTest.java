@@ -22,7 +22,7 @@ class RunEndTest {
   private static final Instant PERIOD = Instant.parse("2026-06-02T01:00:00Z");
   private static final Reply GRANTED =
       new Reply.Granted(
-          "x", 4, SESSION, 100, false, null, false, new Attempt(PERIOD.toEpochMilli(), 1));
+          "x", 4, SESSION, 100, false, null, false, new Attempt(PERIOD.toEpochMilli(), 1, false));
   private static final Reply REFUSED = Reply.Failed.of(ErrorCode.UNAUTHORIZED, "expired");
 
   private final Script script = new Script();

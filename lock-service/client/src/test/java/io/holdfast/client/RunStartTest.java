@@ -27,7 +27,7 @@ class RunStartTest {
   private static final Instant MONDAY = Instant.parse("2027-01-04T03:00:00Z");
   private static final JobPeriod WEEKDAYS = JobPeriod.cron("0 3 * * 1-5", ZoneOffset.UTC);
   private static final Duration WAIT = Duration.ofHours(1);
-  private static final Attempt FIRST_ATTEMPT = new Attempt(FRIDAY.toEpochMilli(), 1);
+  private static final Attempt FIRST_ATTEMPT = new Attempt(FRIDAY.toEpochMilli(), 1, false);
   private static final Reply FOUND =
       new Reply.WaitCancelled(
           Reply.CancelOutcome.GRANTED, List.of(new Grant("x", 4)), 100, true, FIRST_ATTEMPT, null);

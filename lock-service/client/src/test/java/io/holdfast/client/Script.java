@@ -92,7 +92,7 @@ final class Script implements Connector {
   @Nullable Reply attachAnswer;
 
   /** Answers every question for the cluster's state from now on, if set. */
-  @Nullable Reply clusterAnswer = new Reply.ClusterState("p", null, 1, 1, 1, List.of(), null);
+  @Nullable Reply clusterAnswer = new Reply.ClusterState("p", null, 1, 1, 1, List.of(), null, -1);
 
   /** Answers every acquire of one lock from now on, if set. */
   @Nullable Reply acquireAnswer;

@@ -103,7 +103,7 @@ class ShutdownTest {
       CompletableFuture<String> waiting = standBy(client);
       Script script = new Script();
       CompletableFuture<String> granted = standBy(script.client("a:1"));
-      Attempt attempt = new Attempt(PERIOD.toEpochMilli(), 1);
+      Attempt attempt = new Attempt(PERIOD.toEpochMilli(), 1, false);
       Reply grant = new Reply.Granted("x", 4, Script.SESSION, 100, false, null, false, attempt);
       Runnable drain =
           () -> {

@@ -28,9 +28,11 @@ class StaleAddressesTest {
     List<PeerRow> members = new ArrayList<>();
     for (int id = 1; id <= size; id++) {
       script.silent.add("pod-" + id + ":1");
-      members.add(new PeerRow("pod-" + id, "pod-" + id + ":1", PeerRole.FOLLOWER, 0, 0, 0));
+      members.add(
+          new PeerRow(
+              "pod-" + id, "pod-" + id + ":1", PeerRole.FOLLOWER, 0, 0, 0, -1, null, -1, null));
     }
-    script.clusterAnswer = new Reply.ClusterState("pod-1", null, 1, 1, 1, members, null);
+    script.clusterAnswer = new Reply.ClusterState("pod-1", null, 1, 1, 1, members, null, -1);
   }
 
   @ParameterizedTest
@@ -66,7 +68,7 @@ class StaleAddressesTest {
       script.unreachable.add(BALANCER);
     }
     if (hinted) {
-      stopping.tell(new Event.LeaderChanged(new LeaderHint("pod-2", "pod-2:1")));
+      stopping.tell(new Event.LeaderChanged(new LeaderHint("pod-2", "pod-2:1"), null));
     }
     if (warned) {
       stopping.tell(new Event.GoingAway());

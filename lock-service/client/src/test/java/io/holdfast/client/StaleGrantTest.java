@@ -33,7 +33,9 @@ class StaleGrantTest {
 
   private void grantByEvent(boolean ended) {
     RequestMessage asked = script.line().last(Request.Acquire.class);
-    script.line().tell(new Event.Granted(SESSION, Script.idOf(asked), "x", 4, 100, ended));
+    script
+        .line()
+        .tell(new Event.Granted(SESSION, Script.idOf(asked), "x", 4, 100, ended, false, null));
   }
 
   /** Token 4 is given back, and the caller gets the next grant. */
@@ -79,7 +81,9 @@ class StaleGrantTest {
     script.holds = List.of(new Grant("x", 4));
     CompletableFuture<Lease> acquiring = waiting(client.lock("x"));
     script.reconnect();
-    script.line().answer(Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, true));
+    script
+        .line()
+        .answer(Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, true, null));
     assertThat(script.line().all(Request.Check.class)).hasSize(1);
     assertThat(acquiring).isCompletedWithValueMatching(Lease::isValid);
   }
@@ -89,7 +93,9 @@ class StaleGrantTest {
     script.checkAnswer = Reply.Failed.of(ErrorCode.FORBIDDEN, "may not read");
     CompletableFuture<Lease> acquiring = waiting(client.lock("x"));
     script.reconnect();
-    script.line().answer(Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, true));
+    script
+        .line()
+        .answer(Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, true, null));
     script.advanceMillis(1);
     assertAsksAgain(acquiring);
   }

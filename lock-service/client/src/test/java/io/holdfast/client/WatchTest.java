@@ -287,7 +287,7 @@ class WatchTest {
     Script.Line first = three.line();
     String hinted = first.address.equals("a:1") ? "b:1" : "a:1";
     three.unreachable.add(hinted);
-    first.tell(new Event.LeaderChanged(new LeaderHint("hinted", hinted)));
+    first.tell(new Event.LeaderChanged(new LeaderHint("hinted", hinted), null));
     int tried = three.lines.size();
     three.unreachable.clear();
     three.failure = peer -> Script.Failure.LEADERLESS;
@@ -328,6 +328,6 @@ class WatchTest {
 
   private static Event changed(long index) {
     return new Event.LockChanged(
-        1, index, Event.Change.GRANTED, "x", Script.SESSION, "owner", 1, null);
+        1, index, Event.Change.GRANTED, "x", Script.SESSION, "owner", 1, null, false, 0, "", null);
   }
 }

@@ -133,7 +133,18 @@ class LockingTest {
     m.lock(x, "a");
     long grantedAt = m.index;
     Holder holder =
-        new Holder(x, "o", new FencingToken(1), AcquireMode.exclusive(), grantedAt, false);
+        new Holder(
+            x,
+            "o",
+            new FencingToken(1),
+            AcquireMode.exclusive(),
+            grantedAt,
+            false,
+            0,
+            "",
+            false,
+            0,
+            false);
     assertThat(m.release(y, "a", 1))
         .isEqualTo(
             new CommandResult.NotHolder(LockName.of("a"), new FencingToken(1), List.of(holder), 1));
@@ -198,7 +209,18 @@ class LockingTest {
   void aTryThatMeetsAHolderIsToldWho() {
     m.lock(x, "a");
     Holder holder =
-        new Holder(x, "o", new FencingToken(1), AcquireMode.exclusive(), m.index, false);
+        new Holder(
+            x,
+            "o",
+            new FencingToken(1),
+            AcquireMode.exclusive(),
+            m.index,
+            false,
+            0,
+            "",
+            false,
+            0,
+            false);
     assertThat(m.attempt(y, "a"))
         .isEqualTo(new CommandResult.Busy(LockName.of("a"), List.of(holder), 1, 0));
   }

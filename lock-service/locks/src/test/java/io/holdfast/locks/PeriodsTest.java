@@ -138,7 +138,7 @@ class PeriodsTest {
     Command.Release failed = end(session, JOB, 1, RunOutcome.FAILED);
     on.apply(failed);
 
-    assertThat(((CommandResult.Granted) granted).attempt()).isEqualTo(new Attempt(10, 1));
+    assertThat(((CommandResult.Granted) granted).attempt()).isEqualTo(new Attempt(10, 1, false));
     assertThat(on.apply(first)).isEqualTo(new CommandResult.Repeated(granted));
     assertThat(on.apply(ask(first.request(), JOB, 0, new PeriodClaim(11, 0, "", 0))))
         .isInstanceOf(CommandResult.RequestIdReused.class);

@@ -748,7 +748,18 @@ final class ReferenceModel {
     touch(lock.name);
     FencingToken token = new FencingToken(lock.lastToken);
     Holder holder =
-        new Holder(ref.session(), wait.owner(), token, shown(lock, item.mode()), index, false);
+        new Holder(
+            ref.session(),
+            wait.owner(),
+            token,
+            shown(lock, item.mode()),
+            index,
+            false,
+            0,
+            "",
+            false,
+            0,
+            false);
     Held held = new Held(lock.name, holder, wait.actor());
     held.endsAfterMillis = wait.holdMillis();
     held.timedAt = index;

@@ -43,7 +43,8 @@ public class RecallTest {
         "t",
         null,
         true,
-        List.of(new Grant("other", 1)));
+        List.of(new Grant("other", 1)),
+        null);
   }
 
   @BeforeEach

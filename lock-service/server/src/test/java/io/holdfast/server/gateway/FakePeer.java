@@ -339,7 +339,8 @@ public final class FakePeer implements PeerPort, AutoCloseable {
   public static Reply fullReply(Request request) {
     return switch (request.op()) {
       case HELLO ->
-          new Reply.Welcome("peer-1", LEADER, new ServerLimits(1_000, 86_400_000, 64, 1024), 0);
+          new Reply.Welcome(
+              "peer-1", LEADER, new ServerLimits(1_000, 86_400_000, 64, 1024), 0, null, 0);
       case OPEN_SESSION ->
           new Reply.SessionOpened(7, ((Request.OpenSession) request).ttlMillis(), true);
       case KEEP_ALIVE ->

@@ -42,7 +42,7 @@ public class StreamTest {
       assertThat(answer.path("token").asLong()).isEqualTo(3);
       harness.peer.push(
           harness.peer.takeAsked().channel(),
-          new Event.Granted(7, RequestId.of(5), "a", 4, 50),
+          new Event.Granted(7, RequestId.of(5), "a", 4, 50, false, false, null),
           new Event.SessionEnded(7, SessionEnd.EXPIRED));
       assertThat(stream.next().path("event").asText()).isEqualTo("granted");
       assertThat(stream.next().path("event").asText()).isEqualTo("sessionEnded");
@@ -174,7 +174,8 @@ public class StreamTest {
       Event[] events = new Event[2_000];
       Arrays.fill(
           events,
-          new Event.LockChanged(1, 9, Event.Change.VALUE, "a", 7, "main", 3, "v".repeat(60_000)));
+          new Event.LockChanged(
+              1, 9, Event.Change.VALUE, "a", 7, "main", 3, "v".repeat(60_000), false, 0, "", null));
       harness.peer.push(channel, events);
       assertThat(harness.peer.takeClosed()).isSameAs(channel);
       assertThat(stream.isEnded()).isTrue();
@@ -195,7 +196,8 @@ public class StreamTest {
       Event[] events = new Event[600];
       Arrays.fill(
           events,
-          new Event.LockChanged(1, 9, Event.Change.VALUE, "a", 7, "main", 3, "v".repeat(60_000)));
+          new Event.LockChanged(
+              1, 9, Event.Change.VALUE, "a", 7, "main", 3, "v".repeat(60_000), false, 0, "", null));
       harness.peer.push(channel, events);
       await("the channel is full").until(() -> !channel.isReady());
       for (int i = 0; i < events.length; i++) {

@@ -34,9 +34,9 @@ class WaitingTest {
       FakePeer.Asked asked = harness.peer.takeAsked();
       harness.peer.push(
           asked.channel(),
-          new Event.Granted(8, RequestId.of(5), "a", 9, 60),
-          new Event.Granted(7, RequestId.of(6), "b", 9, 60),
-          new Event.Granted(7, RequestId.of(5), "a", 10, 61));
+          new Event.Granted(8, RequestId.of(5), "a", 9, 60, false, false, null),
+          new Event.Granted(7, RequestId.of(6), "b", 9, 60, false, false, null),
+          new Event.Granted(7, RequestId.of(5), "a", 10, 61, false, false, null));
       HttpResponse<String> answer = poll.get();
       assertThat(answer.statusCode()).isEqualTo(200);
       assertThat(answer.body()).contains("\"token\":10", "\"index\":61");
@@ -58,13 +58,15 @@ class WaitingTest {
         FakePeer.Asked renewal = harness.peer.takeAsked();
         acknowledgedMillis = (System.nanoTime() - sentNanos) / 1_000_000;
         assertThat(renewal.request()).isEqualTo(new Request.KeepAlive(7));
-        harness.peer.reply(renewal, new Reply.KeptAlive(7, 200));
+        harness.peer.reply(renewal, new Reply.KeptAlive(7, 200, 0, List.of(), 0));
       }
       harness.peer.reply(
           harness.peer.takeAsked(), Reply.Failed.of(ErrorCode.NO_LEADER, "no leader"));
       assertThat(harness.peer.takeAsked().request()).isEqualTo(new Request.KeepAlive(7));
 
-      harness.peer.push(acquire.channel(), new Event.Granted(7, RequestId.of("k"), "a", 10, 61));
+      harness.peer.push(
+          acquire.channel(),
+          new Event.Granted(7, RequestId.of("k"), "a", 10, 61, false, false, null));
 
       assertThat(poll.get().statusCode()).isEqualTo(200);
       assertThat(GatewayHarness.JSON.readTree(poll.get().body()).path("renewedMillis").asLong())
@@ -94,7 +96,7 @@ class WaitingTest {
       harness.peer.push(
           harness.peer.takeAsked().channel(),
           new Event.GoingAway(),
-          new Event.Granted(7, RequestId.of(5), "a", 10, 61));
+          new Event.Granted(7, RequestId.of(5), "a", 10, 61, false, false, null));
       assertThat(poll.get().statusCode()).isEqualTo(202);
     }
   }
@@ -179,7 +181,7 @@ class WaitingTest {
                   HttpResponse.BodyHandlers.ofString());
       harness.peer.push(
           harness.peer.takeAsked().channel(),
-          new Event.GrantedAll(7, RequestId.of("k"), List.of(), 61));
+          new Event.GrantedAll(7, RequestId.of("k"), List.of(), 61, false));
       assertThat(poll.get().statusCode()).isEqualTo(200);
     }
   }
@@ -319,7 +321,8 @@ class WaitingTest {
   }
 
   private static Event changed(long index, String lock) {
-    return new Event.LockChanged(1, index, Event.Change.GRANTED, lock, 7, "main", 3, null);
+    return new Event.LockChanged(
+        1, index, Event.Change.GRANTED, lock, 7, "main", 3, null, false, 0, "", null);
   }
 
   private static CompletableFuture<HttpResponse<String>> poll(GatewayHarness harness, String body) {

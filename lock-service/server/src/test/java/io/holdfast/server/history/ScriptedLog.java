@@ -39,7 +39,18 @@ final class ScriptedLog {
   }
 
   static Holder holder(long token) {
-    return new Holder(3, "main", new FencingToken(token), AcquireMode.exclusive(), token, false);
+    return new Holder(
+        3,
+        "main",
+        new FencingToken(token),
+        AcquireMode.exclusive(),
+        token,
+        false,
+        0,
+        "",
+        false,
+        0,
+        false);
   }
 
   /** The events must have the index {@link #index} + 1. */

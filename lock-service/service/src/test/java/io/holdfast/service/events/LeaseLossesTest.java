@@ -75,7 +75,19 @@ class LeaseLossesTest {
 
   @Test
   void theEndOfAKeptHoldIsNoLoss() {
-    Holder kept = new Holder(9, "main", new FencingToken(1), AcquireMode.exclusive(), 1, true);
+    Holder kept =
+        new Holder(
+            9,
+            "main",
+            new FencingToken(1),
+            AcquireMode.exclusive(),
+            1,
+            true,
+            0,
+            "",
+            false,
+            0,
+            false);
     LockEvent.Client keeper = new LockEvent.Client("web", "", "");
     losses.lost(new LockEvent.Freed(0, LockName.of("a"), kept, FreeCause.HOLD_EXPIRED, keeper));
     lose("billing", "", 1, FreeCause.EXPIRED);
@@ -113,7 +125,18 @@ class LeaseLossesTest {
   private void lose(String principal, String address, int holds, FreeCause cause) {
     index++;
     Holder holder =
-        new Holder(index, "main", new FencingToken(1), AcquireMode.exclusive(), 1, false);
+        new Holder(
+            index,
+            "main",
+            new FencingToken(1),
+            AcquireMode.exclusive(),
+            1,
+            false,
+            0,
+            "",
+            false,
+            0,
+            false);
     LockEvent.Client client = new LockEvent.Client("web", principal, address);
     for (int i = 0; i < holds; i++) {
       losses.lost(new LockEvent.Freed(index, LockName.of("lock/" + i), holder, cause, client));

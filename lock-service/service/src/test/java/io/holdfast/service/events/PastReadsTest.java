@@ -31,7 +31,9 @@ class PastReadsTest {
   }
 
   private void happen(long index, String lock) {
-    window.add(new Event.LockChanged(0, index, Event.Change.QUEUED, lock, 7, null, 0, null));
+    window.add(
+        new Event.LockChanged(
+            0, index, Event.Change.QUEUED, lock, 7, null, 0, null, false, 0, "", null));
   }
 
   private boolean ask(String lock, long before) {

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 class WatchWindowTest {
   private static Event.LockChanged event(long index, String lock) {
-    return new Event.LockChanged(0, index, Event.Change.QUEUED, lock, 7, null, 0, null);
+    return new Event.LockChanged(
+        0, index, Event.Change.QUEUED, lock, 7, null, 0, null, false, 0, "", null);
   }
 
   @Test
@@ -18,13 +19,28 @@ class WatchWindowTest {
     WatchWindow window = new WatchWindow(10, 1_000);
     window.add(event(3, "a"));
     window.add(
-        new Event.LockChanged(0, 4, Event.Change.VALUE, "orders/ö", 0, "me", 1L << 40, "new"));
+        new Event.LockChanged(
+            0, 4, Event.Change.VALUE, "orders/ö", 0, "me", 1L << 40, "new", false, 0, "", null));
 
     assertThat(window.get(0))
-        .isEqualTo(new Event.LockChanged(0, 3, Event.Change.QUEUED, "a", 7, null, 0, null));
+        .isEqualTo(
+            new Event.LockChanged(
+                0, 3, Event.Change.QUEUED, "a", 7, null, 0, null, false, 0, "", null));
     assertThat(window.get(1))
         .isEqualTo(
-            new Event.LockChanged(0, 4, Event.Change.VALUE, "orders/ö", 0, "me", 1L << 40, "new"));
+            new Event.LockChanged(
+                0,
+                4,
+                Event.Change.VALUE,
+                "orders/ö",
+                0,
+                "me",
+                1L << 40,
+                "new",
+                false,
+                0,
+                "",
+                null));
   }
 
   @Test

@@ -163,7 +163,18 @@ class WatchesModelTest {
         log.add(change);
         watchers().forEach(watcher -> watcher.offer(change));
         Holder holder =
-            new Holder(7, "", new FencingToken(change.token()), AcquireMode.exclusive(), 1, false);
+            new Holder(
+                7,
+                "",
+                new FencingToken(change.token()),
+                AcquireMode.exclusive(),
+                1,
+                false,
+                0,
+                "",
+                false,
+                0,
+                false);
         watches.event(
             new LockEvent.Freed(
                 index, LockName.of(change.lock()), holder, LockEvent.FreeCause.RELEASED),

@@ -104,7 +104,9 @@ class WatchesTest {
   }
 
   private void happen(int events, IntFunction<String> lock) {
-    Holder holder = new Holder(7, "", new FencingToken(1), AcquireMode.exclusive(), 1, false);
+    Holder holder =
+        new Holder(
+            7, "", new FencingToken(1), AcquireMode.exclusive(), 1, false, 0, "", false, 0, false);
     for (int i = 0; i < events; i++) {
       context.setApplied(++lastIndex);
       LockName name = LockName.of(lock.apply(i));

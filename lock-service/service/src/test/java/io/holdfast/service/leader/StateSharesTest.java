@@ -115,7 +115,8 @@ class StateSharesTest {
               "t" + i,
               null,
               false,
-              List.of()));
+              List.of(),
+              null));
     }
     cluster.world.runMillis(Limits.RECALL_WAIT_MILLIS / 2);
 

@@ -151,6 +151,8 @@ final class LoopbackPeer implements AutoCloseable {
           "p1",
           new LeaderHint("p1", address()),
           new ServerLimits(200, Limits.TTL_MILLIS_MAX, 1_024, Limits.FRAME_BYTES_MAX),
+          0,
+          null,
           0);
     }
     if (request instanceof Request.OpenSession open) {
@@ -167,7 +169,7 @@ final class LoopbackPeer implements AutoCloseable {
       return Reply.Failed.of(ErrorCode.SESSION_EXPIRED, "ended by the test");
     }
     if (request instanceof Request.KeepAlive alive) {
-      return new Reply.KeptAlive(alive.session(), sessions.get(alive.session()));
+      return new Reply.KeptAlive(alive.session(), sessions.get(alive.session()), 0, List.of(), 0);
     }
     if (request instanceof Request.Acquire acquire) {
       return new Reply.Granted(acquire.lock(), tokens.incrementAndGet(), acquire.session(), 1);

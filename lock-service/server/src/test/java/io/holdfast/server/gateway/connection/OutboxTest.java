@@ -18,7 +18,7 @@ class OutboxTest {
   private static final int MESSAGES_EACH = 1_000;
 
   private static final Event CHANGE =
-      new Event.LockChanged(1, 2, Event.Change.RELEASED, "a", 3, null, 4, null);
+      new Event.LockChanged(1, 2, Event.Change.RELEASED, "a", 3, null, 4, null, false, 0, "", null);
 
   private final List<String> delivered = new ArrayList<>();
   private final CountDownLatch left = new CountDownLatch(CONNECTIONS * MESSAGES_EACH + 1);

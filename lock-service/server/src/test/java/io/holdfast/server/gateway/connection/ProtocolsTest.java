@@ -121,7 +121,8 @@ class ProtocolsTest {
       assertThat(texts.next().path("id").asInt()).isEqualTo(2);
       assertThat(texts.next().path("id").asInt()).isEqualTo(3);
       harness.peer.push(
-          harness.peer.takeAsked().channel(), new Event.Granted(7, RequestId.of(5), "a", 4, 50));
+          harness.peer.takeAsked().channel(),
+          new Event.Granted(7, RequestId.of(5), "a", 4, 50, false, false, null));
       assertThat(texts.next().path("event").asText()).isEqualTo("granted");
       socket.sendText("{\"id\":4,", false).get();
       socket.sendText("\"op\":\"cluster\"}", true).get();
