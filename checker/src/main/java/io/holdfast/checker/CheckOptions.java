@@ -58,24 +58,6 @@ public record CheckOptions(
     }
   }
 
-  /** Options with the default time for explanations, one second. */
-  public CheckOptions(
-      Duration timeLimit,
-      long memoryLimitBytes,
-      int threads,
-      boolean failFast,
-      boolean forcedOrder,
-      Progress progress) {
-    this(
-        timeLimit,
-        DEFAULT_EXPLANATION_LIMIT,
-        memoryLimitBytes,
-        threads,
-        failFast,
-        forcedOrder,
-        progress);
-  }
-
   /**
    * 60 seconds and one to explain, most of the free heap, as many threads as processors, fail fast,
    * with fast path.

@@ -80,7 +80,14 @@ class ModelsTest {
   @Test
   void optionsWithoutAnExplanationLimitHaveTheDefault() {
     CheckOptions options =
-        new CheckOptions(Duration.ofSeconds(5), 1 << 20, 1, true, true, CheckOptions.Progress.NONE);
+        new CheckOptions(
+            Duration.ofSeconds(5),
+            Duration.ofSeconds(1),
+            1 << 20,
+            1,
+            true,
+            true,
+            CheckOptions.Progress.NONE);
     assertThat(options.explanationLimit()).isEqualTo(CheckOptions.defaults().explanationLimit());
   }
 

@@ -53,11 +53,6 @@ public final class HistoryReader {
     public Reading {
       notes = List.copyOf(notes);
     }
-
-    /** A reading without notes. */
-    public Reading(History history, Format format) {
-      this(history, format, List.of());
-    }
   }
 
   /**

@@ -20,14 +20,9 @@ public record ReportContext(
     notes = List.copyOf(notes);
   }
 
-  /** A context for a report that is headed by its verdict. */
-  public ReportContext(String title, String command, List<Fact> facts, List<String> notes) {
-    this(title, command, facts, notes, "");
-  }
-
   /** A context without notes. */
   public ReportContext(String title, String command, List<Fact> facts) {
-    this(title, command, facts, List.of());
+    this(title, command, facts, List.of(), "");
   }
 
   /** One line of the report's head. */

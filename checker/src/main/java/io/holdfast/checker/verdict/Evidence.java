@@ -45,19 +45,6 @@ public sealed interface Evidence {
       implements Evidence {
     private static final String FAULTY_MODEL = "the model breaks its contract";
 
-    /** A counterexample that assumes no effect of an operation of unknown outcome. */
-    public Counterexample(
-        Violation violation,
-        String summary,
-        List<Moment> steps,
-        int decisive,
-        int[] minimal,
-        boolean minimalProven,
-        GoodPrefix prefix,
-        List<Refusal> refusals) {
-      this(violation, summary, steps, decisive, minimal, minimalProven, prefix, refusals, -1);
-    }
-
     /** The steps as sentences. */
     public List<String> sentences() {
       return steps.stream().map(Moment::text).toList();

@@ -106,7 +106,7 @@ class LossyHistoriesTest {
         assertThat(why.accused()).isGreaterThan(450);
         assertThat(why.prefix().order()).hasSizeGreaterThan(150);
         Path report = folder.resolve(seed + ".html");
-        ReportContext context = new ReportContext("h", "check", List.of(), List.of());
+        ReportContext context = new ReportContext("h", "check", List.of(), List.of(), "");
         HtmlReport.write(report, history, verdict, Models.named(model), context);
         assertThat(report).content().contains(why.violation().title());
       }

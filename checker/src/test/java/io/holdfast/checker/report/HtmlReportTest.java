@@ -402,7 +402,8 @@ class HtmlReportTest {
             new Evidence.GoodPrefix(
                 IntStream.range(0, 41).filter(id -> id % 4 < 2 || id == 40).toArray(),
                 "held by process 1 with token 11"),
-            List.of(new Evidence.Refusal(41, "the lock is held by process 1 with token 11")));
+            List.of(new Evidence.Refusal(41, "the lock is held by process 1 with token 11")),
+            -1);
     return new Verdict(
         Conclusion.INVALID,
         "fenced-lock",

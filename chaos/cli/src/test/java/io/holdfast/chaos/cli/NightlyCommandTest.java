@@ -179,7 +179,19 @@ class NightlyCommandTest {
 
   private static RunRecord.Fault powerCut(RunRecord.Exposure exposure) {
     return new RunRecord.Fault(
-        "powercut", 1, 2, 3, "cut the power", "seen", null, 1, 1, false, exposure, "not counted");
+        "powercut",
+        1,
+        2,
+        3,
+        "cut the power",
+        "seen",
+        null,
+        1,
+        1,
+        false,
+        exposure,
+        "not counted",
+        null);
   }
 
   @Test
@@ -623,6 +635,12 @@ class NightlyCommandTest {
             "containers", 3, List.of("w"), faults, unsupported, 1, 9, 1, 1, 1, facts),
         new RunRecord.Outcome(1, 9, 10, 3, 3, 0, 0, 2, 5, 1, List.of(), "equal", 1L),
         injected,
-        judged);
+        judged,
+        null,
+        null,
+        List.of(),
+        List.of(),
+        List.of(),
+        null);
   }
 }

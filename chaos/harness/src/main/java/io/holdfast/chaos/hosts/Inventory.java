@@ -48,10 +48,6 @@ public record Inventory(
    */
   public record OwnFault(
       String name, boolean onHost, List<Commands> commands, Optional<Boolean> endsServers) {
-    /** A fault that may end any server. */
-    public OwnFault(String name, boolean onHost, List<Commands> commands) {
-      this(name, onHost, commands, Optional.empty());
-    }
 
     /** Whether it matters which peer is drawn. */
     boolean hitsOnePeer() {

@@ -40,20 +40,10 @@ public record Night(
   private static final int FAILURES_LISTED_MAX = 10;
   private static final String HOLDFAST = "holdfast";
 
-  /** A night without errors of its own. */
-  public Night(
-      String system,
-      List<Attempt> attempts,
-      List<Fact> skipped,
-      @Nullable String running,
-      @Nullable Long seed) {
-    this(system, attempts, skipped, running, seed, List.of());
-  }
-
   /** A night without a seed. */
   public Night(
       String system, List<Attempt> attempts, List<Fact> skipped, @Nullable String running) {
-    this(system, attempts, skipped, running, null);
+    this(system, attempts, skipped, running, null, List.of());
   }
 
   /** The same with its seed. */

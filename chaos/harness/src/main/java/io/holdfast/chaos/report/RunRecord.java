@@ -81,165 +81,6 @@ public record RunRecord(
     setup = setup == null ? EarlierRecords.setup(command, settings, faults) : setup;
   }
 
-  /** A record whose setup is derived from its command and facts. */
-  public RunRecord(
-      String id,
-      String startedAt,
-      String command,
-      String conclusion,
-      List<String> reasons,
-      List<String> problems,
-      Settings settings,
-      Outcome outcome,
-      List<Fault> faults,
-      List<Judged> judged,
-      List<Finding> findings,
-      List<Fact> notTested,
-      List<Failures> failures,
-      List<Cell> promises,
-      List<Failover> failovers) {
-    this(
-        id,
-        startedAt,
-        command,
-        conclusion,
-        reasons,
-        problems,
-        settings,
-        outcome,
-        faults,
-        judged,
-        findings,
-        notTested,
-        failures,
-        promises,
-        failovers,
-        EarlierRecords.setup(command, settings, faults));
-  }
-
-  /** A record without counts of lost leases. */
-  public RunRecord(
-      String id,
-      String startedAt,
-      String command,
-      String conclusion,
-      List<String> reasons,
-      List<String> problems,
-      Settings settings,
-      Outcome outcome,
-      List<Fault> faults,
-      List<Judged> judged,
-      List<Finding> findings,
-      List<Fact> notTested,
-      List<Failures> failures,
-      List<Cell> promises) {
-    this(
-        id,
-        startedAt,
-        command,
-        conclusion,
-        reasons,
-        problems,
-        settings,
-        outcome,
-        faults,
-        judged,
-        findings,
-        notTested,
-        failures,
-        promises,
-        List.of());
-  }
-
-  /** A record without a table of promises. */
-  public RunRecord(
-      String id,
-      String startedAt,
-      String command,
-      String conclusion,
-      List<String> reasons,
-      List<String> problems,
-      Settings settings,
-      Outcome outcome,
-      List<Fault> faults,
-      List<Judged> judged,
-      List<Finding> findings,
-      List<Fact> notTested,
-      List<Failures> failures) {
-    this(
-        id,
-        startedAt,
-        command,
-        conclusion,
-        reasons,
-        problems,
-        settings,
-        outcome,
-        faults,
-        judged,
-        findings,
-        notTested,
-        failures,
-        List.of());
-  }
-
-  /** A record without counts of failed operations. */
-  public RunRecord(
-      String id,
-      String startedAt,
-      String command,
-      String conclusion,
-      List<String> reasons,
-      List<String> problems,
-      Settings settings,
-      Outcome outcome,
-      List<Fault> faults,
-      List<Judged> judged,
-      List<Finding> findings,
-      List<Fact> notTested) {
-    this(
-        id,
-        startedAt,
-        command,
-        conclusion,
-        reasons,
-        problems,
-        settings,
-        outcome,
-        faults,
-        judged,
-        findings,
-        notTested,
-        List.of());
-  }
-
-  /** A record whose problems are only sentences. */
-  public RunRecord(
-      String id,
-      String startedAt,
-      String command,
-      String conclusion,
-      List<String> reasons,
-      List<String> problems,
-      Settings settings,
-      Outcome outcome,
-      List<Fault> faults,
-      List<Judged> judged) {
-    this(
-        id,
-        startedAt,
-        command,
-        conclusion,
-        reasons,
-        problems,
-        settings,
-        outcome,
-        faults,
-        judged,
-        EarlierRecords.findings(problems),
-        unsupported(settings));
-  }
-
   /** The faults that the machine does not support, as entries of {@link #notTested}. */
   public static List<Fact> unsupported(Settings settings) {
     return settings == null || settings.unsupported() == null
@@ -396,12 +237,6 @@ public record RunRecord(
         @Nullable Long longestFaultMillis) {
       this(promise, fault, result, why, evidence, longestFaultMillis, null);
     }
-
-    /** A cell without the length of a fault. */
-    public Cell(
-        String promise, String fault, String result, String why, @Nullable String evidence) {
-      this(promise, fault, result, why, evidence, null);
-    }
   }
 
   /** A verdict as tables show it: a workload that did not count is not called valid. */
@@ -511,18 +346,6 @@ public record RunRecord(
       requiredFaults = requiredFaults == null ? List.of() : List.copyOf(requiredFaults);
     }
 
-    /** Of a run that requires no particular fault. */
-    public Setup(
-        Map<String, String> options,
-        List<String> shapes,
-        boolean countingRule,
-        boolean leaseChecks,
-        boolean scenes,
-        @Nullable String noScenesWhy,
-        @Nullable Detection detection) {
-      this(options, shapes, countingRule, leaseChecks, scenes, noScenesWhy, detection, List.of());
-    }
-
     /** Of a run whose cells do not depend on the failure detection. */
     public Setup(
         Map<String, String> options,
@@ -531,7 +354,7 @@ public record RunRecord(
         boolean leaseChecks,
         boolean scenes,
         @Nullable String noScenesWhy) {
-      this(options, shapes, countingRule, leaseChecks, scenes, noScenesWhy, null);
+      this(options, shapes, countingRule, leaseChecks, scenes, noScenesWhy, null, List.of());
     }
   }
 
@@ -621,62 +444,6 @@ public record RunRecord(
       @Nullable Exposure exposure,
       @Nullable String note,
       @Nullable String shape) {
-    /** A fault without a shape. */
-    public Fault(
-        String nemesis,
-        long seed,
-        long startMillis,
-        long stopMillis,
-        String description,
-        @Nullable String verified,
-        @Nullable String error,
-        long gapMillis,
-        long recoveryMillis,
-        @Nullable Boolean metTraffic,
-        @Nullable Exposure exposure,
-        @Nullable String note) {
-      this(
-          nemesis,
-          seed,
-          startMillis,
-          stopMillis,
-          description,
-          verified,
-          error,
-          gapMillis,
-          recoveryMillis,
-          metTraffic,
-          exposure,
-          note,
-          null);
-    }
-
-    /** A fault without a contended hold. */
-    public Fault(
-        String nemesis,
-        long seed,
-        long startMillis,
-        long stopMillis,
-        String description,
-        @Nullable String verified,
-        @Nullable String error,
-        long gapMillis,
-        long recoveryMillis,
-        @Nullable Boolean metTraffic) {
-      this(
-          nemesis,
-          seed,
-          startMillis,
-          stopMillis,
-          description,
-          verified,
-          error,
-          gapMillis,
-          recoveryMillis,
-          metTraffic,
-          null,
-          null);
-    }
 
     /** A fault that has not been compared with the history. */
     public Fault(
@@ -699,6 +466,9 @@ public record RunRecord(
           error,
           gapMillis,
           recoveryMillis,
+          null,
+          null,
+          null,
           null);
     }
 
@@ -856,17 +626,6 @@ public record RunRecord(
     public Violation {
       decisive = decisive == null ? EarlierRecords.decisive(title, operations) : decisive;
       marks = marks == null ? List.of() : marks;
-    }
-
-    /** A counterexample without marks. */
-    public Violation(
-        String key, String title, String summary, List<Call> operations, List<Call> decisive) {
-      this(key, title, summary, operations, decisive, List.of());
-    }
-
-    /** A counterexample as earlier versions recorded it. */
-    public Violation(String key, String title, String summary, List<Call> operations) {
-      this(key, title, summary, operations, EarlierRecords.decisive(title, operations));
     }
 
     /** From the first to the last event of its decisive pair, or else of all its operations. */

@@ -28,14 +28,10 @@ public final class Problems {
       String sentence,
       @Nullable String peer,
       @Nullable String lock) {
-    /** A problem of no particular lock. */
-    public Problem(String workload, long timeNanos, String sentence, @Nullable String peer) {
-      this(workload, timeNanos, sentence, peer, null);
-    }
 
     /** A problem of no particular peer. */
     public Problem(String workload, long timeNanos, String sentence) {
-      this(workload, timeNanos, sentence, null);
+      this(workload, timeNanos, sentence, null, null);
     }
   }
 

@@ -285,7 +285,13 @@ class FailoversTest {
                 facts),
             new RunRecord.Outcome(0, 30_000, 60_000, 0, 0, 0, 0, 0, 0, 0, List.of(), "equal", 1L),
             faults,
-            List.of()));
+            List.of(),
+            null,
+            null,
+            List.of(),
+            List.of(),
+            List.of(),
+            null));
     return Assessment.again(folder, new HtmlPages());
   }
 }

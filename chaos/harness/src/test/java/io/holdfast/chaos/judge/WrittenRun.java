@@ -102,6 +102,7 @@ abstract class WrittenRun {
         0,
         null,
         exposure,
+        null,
         null);
   }
 
@@ -127,7 +128,13 @@ abstract class WrittenRun {
                 on, 3, List.of(workload), names, unsupported, 1, 30_000, 20, 1, 1, facts),
             new RunRecord.Outcome(0, 30_000, 60_000, 0, 0, 0, 0, 0, 0, 0, leaders, "equal", 1L),
             List.of(faults),
-            List.of()));
+            List.of(),
+            null,
+            null,
+            List.of(),
+            List.of(),
+            List.of(),
+            null));
     if (detection != null || !requiredFaults.isEmpty()) {
       ObjectNode json = RunFolder.readJson(folder.record(), ObjectNode.class);
       json.withObject("/setup")

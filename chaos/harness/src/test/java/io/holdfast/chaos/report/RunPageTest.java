@@ -118,7 +118,8 @@ class RunPageTest {
         List.of(
             new RunRecord.Call("first grant", 650, 700, "1", 1),
             new RunRecord.Call("second grant", 1_500, 1_600, "2", 3));
-    List<RunRecord.Violation> reused = List.of(new RunRecord.Violation("w/a", "reuse", "", calls));
+    List<RunRecord.Violation> reused =
+        List.of(new RunRecord.Violation("w/a", "reuse", "", calls, null, List.of()));
     Judged lock = new Judged("w", "lock", true, "invalid", 3, "h", "p", List.of(), reused);
 
     assertThat(lock.findings()).containsExactly(new Finding("w/a: reuse", 650, 1_600, "2", ""));
@@ -131,9 +132,15 @@ class RunPageTest {
     RunRecord.Call high = new RunRecord.Call("token 9", 650, 700, "1", 1);
     RunRecord.Call low = new RunRecord.Call("token 2", 1_500, 1_600, "2", 3);
 
-    assertThat(new RunRecord.Violation("k", "token regression", "", List.of(low, high)).finding())
+    assertThat(
+            new RunRecord.Violation(
+                    "k", "token regression", "", List.of(low, high), null, List.of())
+                .finding())
         .isEqualTo(new Finding("k: token regression", 650, 1_600, "2", ""));
-    assertThat(new RunRecord.Violation("k", "token regression", "", List.of(high, low)).finding())
+    assertThat(
+            new RunRecord.Violation(
+                    "k", "token regression", "", List.of(high, low), null, List.of())
+                .finding())
         .isEqualTo(new Finding("k: token regression", 650, 1_600, "2", ""));
   }
 
@@ -145,11 +152,13 @@ class RunPageTest {
     List<RunRecord.Call> all = List.of(first, high, low);
     Path file = stored.resolve("violation.json");
 
-    RunFolder.writeJson(file, new RunRecord.Violation("k", "t", "", all, List.of(high, low)));
+    RunFolder.writeJson(
+        file, new RunRecord.Violation("k", "t", "", all, List.of(high, low), List.of()));
     assertThat(RunFolder.readJson(file, RunRecord.Violation.class).finding())
         .isEqualTo(new Finding("k: t", 650, 1_600, "2", ""));
 
-    RunFolder.writeJson(file, new RunRecord.Violation("k", "token regression", "", all, List.of()));
+    RunFolder.writeJson(
+        file, new RunRecord.Violation("k", "token regression", "", all, List.of(), List.of()));
     assertThat(RunFolder.readJson(file, RunRecord.Violation.class).finding().fromMillis())
         .isEqualTo(100);
 
@@ -191,7 +200,13 @@ class RunPageTest {
             one.settings(),
             one.outcome(),
             faults,
-            List.of());
+            List.of(),
+            null,
+            null,
+            List.of(),
+            List.of(),
+            List.of(),
+            null);
 
     List<Integer> baselines =
         Pattern.compile("class=\"label\" x=\"4\" y=\"(\\d+)\"")
@@ -242,7 +257,7 @@ class RunPageTest {
   void lineNumbersOfACounterexampleComeWithTheirFile() {
     RunRecord.Call call = new RunRecord.Call("acquire", 1, 2, null, 7);
     List<RunRecord.Violation> found =
-        List.of(new RunRecord.Violation("k", "t", "s", List.of(call)));
+        List.of(new RunRecord.Violation("k", "t", "s", List.of(call), null, List.of()));
     Judged judged =
         new Judged("w", "set", true, "invalid", 3, "judged/w.jsonl", null, List.of(), found);
     RunRecord valid = record("valid", true);
@@ -272,7 +287,13 @@ class RunPageTest {
         record.settings(),
         record.outcome(),
         record.faults(),
-        record.judged());
+        record.judged(),
+        null,
+        null,
+        List.of(),
+        List.of(),
+        List.of(),
+        null);
   }
 
   private String page(RunRecord record) throws Exception {
@@ -285,10 +306,12 @@ class RunPageTest {
     page(record("valid", true));
     List<IndexPage.Entry> runs =
         List.of(
-            withCell("b", new Cell("leases", "kill", Cell.BROKEN, "of an old commit", null)),
+            withCell("b", new Cell("leases", "kill", Cell.BROKEN, "of an old commit", null, null)),
             withCell(
-                "a", new Cell("tokens", "kill", Cell.BROKEN, "reuse", "report.html#violation-1")),
-            withCell("a", new Cell("tokens", "kill", Cell.HELD, "increased", "judged/w.html")));
+                "a",
+                new Cell("tokens", "kill", Cell.BROKEN, "reuse", "report.html#violation-1", null)),
+            withCell(
+                "a", new Cell("tokens", "kill", Cell.HELD, "increased", "judged/w.html", null)));
 
     assertThat(IndexPage.page(runs, "runs/"))
         .contains("From 2 runs", ">broken<", "runs/run-1/report.html#violation-1")
@@ -417,6 +440,12 @@ class RunPageTest {
                 5,
                 6)),
         List.of(
-            new Judged("w", "set", mustHold, conclusion, 3, "judged/w.jsonl", null, List.of(why))));
+            new Judged("w", "set", mustHold, conclusion, 3, "judged/w.jsonl", null, List.of(why))),
+        null,
+        null,
+        List.of(),
+        List.of(),
+        List.of(),
+        null);
   }
 }

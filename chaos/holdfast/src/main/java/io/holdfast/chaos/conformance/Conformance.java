@@ -77,10 +77,6 @@ public final class Conformance implements AutoCloseable {
    * @param protocol the version that the driver was written for
    */
   public record Report(String driver, List<Result> results, int protocol) {
-    /** Of a driver for version 1. */
-    public Report(String driver, List<Result> results) {
-      this(driver, results, 1);
-    }
 
     /** Whether it lacks a feature of its own version of the protocol. */
     public boolean lacksFeature() {

@@ -31,11 +31,6 @@ public final class HoldfastElections implements SmartLifecycle {
   private final CompletableFuture<Boolean> started = new CompletableFuture<>();
   private volatile boolean running;
 
-  /** Elections that are decided by a client's locks. */
-  public HoldfastElections(Supplier<HoldfastClient> client, ApplicationEventPublisher publisher) {
-    this(client, publisher, new RunningCalls(Duration.ZERO));
-  }
-
   HoldfastElections(
       Supplier<HoldfastClient> client, ApplicationEventPublisher publisher, RunningCalls calls) {
     this.client = client;

@@ -1,7 +1,6 @@
 package io.holdfast.server.backup;
 
 import io.holdfast.api.Feature;
-import io.holdfast.api.Limits;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
@@ -90,12 +89,7 @@ public final class BackupRestore {
    * @param locksKept locks that stay taken until their {@code keepFor} has passed again
    */
   public record Outcome(
-      EntryId last, int sessionsEnded, long tokenFloor, long leaseMillisMax, int locksKept) {
-    /** For a backup whose limits are unknown. */
-    public Outcome(EntryId last, int sessionsEnded, long tokenFloor) {
-      this(last, sessionsEnded, tokenFloor, Limits.TTL_MILLIS_MAX, 0);
-    }
-  }
+      EntryId last, int sessionsEnded, long tokenFloor, long leaseMillisMax, int locksKept) {}
 
   /**
    * Writes the directory, and reads it back. Blocks. What root writes is given to the owner of the

@@ -48,12 +48,4 @@ public record PeerSettings(
           "stopMillisMax is " + stopMillisMax + "; it must be 1 or more");
     }
   }
-
-  public PeerSettings(
-      RaftNodeSettings node,
-      PeerServiceSettings service,
-      StorageSettings storage,
-      TransportSettings transport) {
-    this(node, service, storage, transport, HistorySettings.DEFAULT, DEFAULT_STOP_MILLIS_MAX);
-  }
 }

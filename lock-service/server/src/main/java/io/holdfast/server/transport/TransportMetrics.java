@@ -38,30 +38,6 @@ public record TransportMetrics(
     duplicates = Map.copyOf(duplicates);
   }
 
-  /** Without duplicates. */
-  public TransportMetrics(
-      Map<PeerId, Peer> peers,
-      Map<CodecException.Reason, Long> refusedFrames,
-      long brokenConnections,
-      long bundlerDrops,
-      long unencodable,
-      long sentToStrangers,
-      long receivedFromStrangers,
-      long listenerFailures,
-      long certificateExpirySeconds) {
-    this(
-        peers,
-        refusedFrames,
-        brokenConnections,
-        bundlerDrops,
-        unencodable,
-        sentToStrangers,
-        receivedFromStrangers,
-        listenerFailures,
-        certificateExpirySeconds,
-        Map.of());
-  }
-
   /**
    * Where two processes with one identity are.
    *
@@ -81,13 +57,7 @@ public record TransportMetrics(
       Received received,
       Connections connections,
       long epoch,
-      long roundTripMicros) {
-    /** A link whose round trip is unknown. */
-    public Peer(
-        Sent sent, Dropped dropped, Received received, Connections connections, long epoch) {
-      this(sent, dropped, received, connections, epoch, -1);
-    }
-  }
+      long roundTripMicros) {}
 
   /**
    * Frames and bytes that the kernel took.

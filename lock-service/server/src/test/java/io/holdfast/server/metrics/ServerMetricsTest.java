@@ -125,8 +125,9 @@ class ServerMetricsTest {
             new TransportMetrics.Dropped(1, 2, 3, 4),
             new TransportMetrics.Received(21, 22),
             new TransportMetrics.Connections(1, 0, 0),
-            9);
-    return new TransportMetrics(Map.of(other, link), Map.of(), 0, 0, 0, 0, 0, 0, 0);
+            9,
+            -1);
+    return new TransportMetrics(Map.of(other, link), Map.of(), 0, 0, 0, 0, 0, 0, 0, Map.of());
   }
 
   private static ServerMetrics full() {
