@@ -21,8 +21,6 @@
     <module>redis</module>
     <module>hazelcast</module>
     <module>postgres</module>
-    <module>jgroups-raft</module>
-    <module>sofa-jraft</module>
   </modules>
 
   <properties>

@@ -77,7 +77,7 @@ record Baseline(Results results, Plan plan) {
   List<Check> checks() {
     List<Check> checks = new ArrayList<>();
     Stream.concat(
-            plan.loadsWithCold(Contender.Work.PAIRS).stream(),
+            plan.loadsWithCold().stream(),
             plan.clients().stream().map(count -> new Load.Pairs(count, count)))
         .distinct()
         .forEach(load -> checks.add(rate(load.title(), OURS, THEIRS, load)));

@@ -81,7 +81,7 @@ public final class CompareCommand implements Callable<Integer> {
     }
     Plan plan = plan();
     Results results = new Results();
-    List<Contender> contenders = systems.available(measures.isFull(), results, check());
+    List<Contender> contenders = systems.available(results, check());
     Programs programs = systems.programs();
     Path directory = Files.createTempDirectory(files.dataRoot(), "holdfast-compare-");
     if (record != null) {
@@ -122,9 +122,7 @@ public final class CompareCommand implements Callable<Integer> {
     PrintWriter lines = spec.commandLine().getOut();
     try {
       for (Contender contender : contenders) {
-        if (contender.work() != Contender.Work.PAIRS) {
-          continue;
-        }
+
         Path file = target.resolve(contender.id() + ".jsonl");
         Path data = directory.resolve(contender.id());
         try (WorkerProcess worker = WorkerProcess.start(contender, programs, data)) {

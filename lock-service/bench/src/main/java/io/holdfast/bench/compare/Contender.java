@@ -7,16 +7,14 @@ import java.util.stream.Stream;
 /**
  * A system that is compared.
  *
- * @param work what it is loaded with
  * @param durability where an acknowledged lock is stored
- * @param factory class name of its {@code LockSystem.Factory} or {@code RaftMember.Factory}
+ * @param factory class name of its {@code LockSystem.Factory}
  * @param failsOver whether its members are killed and restarted to measure the outage
  * @param zones the number of its members if each is in a zone of its own, and otherwise 0
  */
 record Contender(
     String id,
     String title,
-    Work work,
     String durability,
     String factory,
     boolean failsOver,
@@ -24,112 +22,72 @@ record Contender(
     int zones) {
   private static final String FSYNC = "majority, fsync";
 
-  /** Lock services and replicated logs are compared among themselves only. */
-  enum Work {
-    PAIRS("holdfast"),
-    COMMANDS("raft-holdfast");
-
-    private final String ours;
-
-    Work(String ours) {
-      this.ours = ours;
-    }
-
-    /** Identifies the system that the others are set in relation to. */
-    String ours() {
-      return ours;
-    }
-
-    /** What warms a system's members and clients. The first load is also the cold one. */
-    List<Load> warmUpLoads() {
-      return switch (this) {
-        case PAIRS -> List.of(new Load.Pairs(64, 64), new Load.Pairs(16, 1));
-        case COMMANDS -> List.of(new Load.Commands(64));
-      };
-    }
-  }
-
   /** Holdfast comes first, next to the systems most like it. */
   static final List<Contender> ALL =
       List.of(
-          pairs(
+          of(
               "holdfast",
               "Holdfast",
               FSYNC,
               "io.holdfast.bench.holdfast.Holdfast$Factory",
               true,
               Requirement.nothing()),
-          pairs(
+          of(
               "holdfast-secured",
               "Holdfast, secured",
               FSYNC,
               "io.holdfast.bench.holdfast.Holdfast$Secured",
               true,
               Requirement.nothing()),
-          pairs(
+          of(
               "zookeeper",
               "ZooKeeper",
               FSYNC,
               "io.holdfast.bench.rivals.zookeeper.ZooKeeper$Factory",
               true,
               Requirement.libraries("zookeeper")),
-          pairs(
+          of(
               "etcd",
               "etcd",
               FSYNC,
               "io.holdfast.bench.rivals.etcd.Etcd$Factory",
               true,
               Requirement.program("etcd", "etcd-server", "etcd")),
-          pairs(
+          of(
               "redis-fsync",
               "Redis with fsync",
               "master, fsync",
               "io.holdfast.bench.rivals.redis.Redis$Fsync",
               false,
               Requirement.program("redis-server", "redis-server", "redis")),
-          pairs(
+          of(
               "redis-memory",
               "Redis in memory",
               "master, memory",
               "io.holdfast.bench.rivals.redis.Redis$Memory",
               false,
               Requirement.program("redis-server", "redis-server", "redis")),
-          pairs(
+          of(
               "hazelcast",
               "Hazelcast",
               "majority, memory",
               "io.holdfast.bench.rivals.hazelcast.HazelcastCp$Factory",
               false,
               Requirement.libraries("hazelcast")),
-          pairs(
+          of(
               "postgres-leases",
               "PostgreSQL leases",
               "primary and standby, fsync",
               "io.holdfast.bench.rivals.postgres.Postgres$Leases",
               false,
               Requirement.program("postgres", "postgresql", "postgres")),
-          pairs(
+          of(
               "postgres-advisory",
               "PostgreSQL advisory",
               "one server, memory",
               "io.holdfast.bench.rivals.postgres.Postgres$Advisory",
               false,
-              Requirement.program("postgres", "postgresql", "postgres")),
-          commands(
-              "raft-holdfast",
-              "Holdfast's log",
-              "io.holdfast.bench.raft.HoldfastRaft$Factory",
-              Requirement.nothing()),
-          commands(
-              "raft-jgroups",
-              "jgroups-raft",
-              "io.holdfast.bench.rivals.jgroupsraft.JGroupsRaft$Factory",
-              Requirement.libraries("jgroups-raft")),
-          commands(
-              "raft-sofa",
-              "SOFAJRaft",
-              "io.holdfast.bench.rivals.sofajraft.SofaRaft$Factory",
-              Requirement.libraries("sofa-jraft")));
+              Requirement.program("postgres", "postgresql", "postgres")));
 
   static final Contender HOLDFAST = parse("holdfast");
 
@@ -141,7 +99,7 @@ record Contender(
 
   /** The build that {@code --baseline} names. */
   static final Contender BASELINE =
-      pairs("baseline", "Baseline", FSYNC, HOLDFAST.factory, true, HOLDFAST.requirement);
+      of("baseline", "Baseline", FSYNC, HOLDFAST.factory, true, HOLDFAST.requirement);
 
   static final Contender REDIS_MEMORY = parse("redis-memory");
   static final Contender FIVE_PEERS = HOLDFAST.variant("5-peers", "5 peers", "FivePeers");
@@ -187,7 +145,6 @@ record Contender(
     return new Contender(
         id + "-zones-" + members,
         title + ", " + members + " zones",
-        work,
         durability,
         factory,
         false,
@@ -218,7 +175,7 @@ record Contender(
 
   /** The same system, started by another factory of the same class. */
   private Contender variant(String suffix, String remark, String otherFactory) {
-    return pairs(
+    return of(
         id + "-" + suffix,
         title + ", " + remark,
         durability,
@@ -232,19 +189,14 @@ record Contender(
     return equals(system) || id.startsWith(system.id + "-");
   }
 
-  private static Contender pairs(
+  private static Contender of(
       String id,
       String title,
       String durability,
       String factory,
       boolean failsOver,
       Requirement requirement) {
-    return new Contender(id, title, Work.PAIRS, durability, factory, failsOver, requirement, 0);
-  }
-
-  private static Contender commands(
-      String id, String title, String factory, Requirement requirement) {
-    return new Contender(id, title, Work.COMMANDS, FSYNC, factory, false, requirement, 0);
+    return new Contender(id, title, durability, factory, failsOver, requirement, 0);
   }
 
   static Contender parse(String id) {

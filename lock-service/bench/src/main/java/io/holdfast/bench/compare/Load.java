@@ -1,10 +1,14 @@
 package io.holdfast.bench.compare;
 
 import io.holdfast.bench.worker.Line;
+import java.util.List;
 
 /** One kind of load; its text is how the command line names it. */
-sealed interface Load permits Load.Pairs, Load.Commands, Load.Named {
+sealed interface Load permits Load.Pairs, Load.Named {
   int COLD_SECONDS = 10;
+
+  /** What warms a system's members and clients. The first is also measured cold. */
+  List<Load> WARM_UP = List.of(new Pairs(64, 64), new Pairs(16, 1));
 
   Load CACHED = new Pairs(64, 64).cached();
   Load CACHED_CONTENDED = new Pairs(16, 1).cached();
@@ -105,32 +109,6 @@ sealed interface Load permits Load.Pairs, Load.Commands, Load.Named {
     @Override
     public String toString() {
       return clients + "x" + locks;
-    }
-  }
-
-  /**
-   * Commands to a replicated log, in the leader's process.
-   *
-   * @param inFlight under way at once, 1 or more
-   */
-  record Commands(int inFlight) implements Load {
-    static Commands parse(String text) {
-      return new Commands(count(text, text));
-    }
-
-    @Override
-    public String title() {
-      return inFlight + " in flight";
-    }
-
-    @Override
-    public Line order() {
-      return Line.of("commands").with("inFlight", inFlight);
-    }
-
-    @Override
-    public String toString() {
-      return String.valueOf(inFlight);
     }
   }
 

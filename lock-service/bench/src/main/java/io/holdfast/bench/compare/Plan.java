@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 record Plan(
     Set<Part> parts,
     List<Load> pairs,
-    List<Load> commands,
     List<Integer> clients,
     List<Integer> heldLocks,
     List<Load> arrivals,
@@ -55,20 +54,11 @@ record Plan(
       int firstWarmUpSeconds,
       int firstWarmUpSecondsMax) {}
 
-  List<Load> loads(Contender.Work work) {
-    return switch (work) {
-      case PAIRS -> pairs;
-      case COMMANDS -> commands;
-    };
-  }
-
   /** The loads of the plan, then those that are measured right after a start. */
-  List<Load> loadsWithCold(Contender.Work work) {
+  List<Load> loadsWithCold() {
     Stream<Load> cold =
-        Stream.concat(loads(work).stream(), Stream.of(work.warmUpLoads().get(0)))
-            .distinct()
-            .map(Load::cold);
-    return Stream.concat(loads(work).stream(), cold).toList();
+        Stream.concat(pairs.stream(), Stream.of(Load.WARM_UP.get(0))).distinct().map(Load::cold);
+    return Stream.concat(pairs.stream(), cold).toList();
   }
 
   List<Load> allArrivals() {

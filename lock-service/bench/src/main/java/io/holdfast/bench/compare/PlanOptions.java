@@ -33,10 +33,7 @@ final class PlanOptions {
 
   @Option(
       names = "--full",
-      description = {
-        "Measure all parts, but burst only if one of its options is given.",
-        "Replicated logs run only if --systems names them."
-      })
+      description = "Measure all parts, but burst only if one of its options is given.")
   private boolean full;
 
   @Option(
@@ -46,14 +43,6 @@ final class PlanOptions {
       defaultValue = "1x1,16x16,64x64,16x1",
       description = "Loads to measure (default: ${DEFAULT-VALUE}).")
   private List<String> columns = new ArrayList<>();
-
-  @Option(
-      names = "--in-flight",
-      paramLabel = "N",
-      split = ",",
-      defaultValue = "1,16,128",
-      description = "Commands in flight in replicated logs (default: ${DEFAULT-VALUE}).")
-  private List<String> inFlight = new ArrayList<>();
 
   @Option(
       names = "--starts",
@@ -114,10 +103,6 @@ final class PlanOptions {
       description = "Points of the part 'held-locks' (default: ${DEFAULT-VALUE}).")
   private List<Integer> heldLocks = new ArrayList<>();
 
-  boolean isFull() {
-    return full;
-  }
-
   Plan plan(SystemOptions systems, OptionCheck check) {
     check.requireAtLeast(0, "--starts", starts);
     check.requireAtLeast(0, "--failovers", Objects.requireNonNullElse(failOvers, 0));
@@ -143,7 +128,6 @@ final class PlanOptions {
     return new Plan(
         chosen,
         pairs,
-        check.parsed(inFlight, Load.Commands::parse, "--in-flight"),
         clients,
         heldLocks.stream().distinct().sorted().toList(),
         runsOptional || arrivals != null ? warm : List.of(),

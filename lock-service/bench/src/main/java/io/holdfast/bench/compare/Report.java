@@ -118,7 +118,7 @@ record Report(
       results
           .total(contender.id(), column)
           .flatMap(Report::complaint)
-          .ifPresent(it -> complaints.add(title(contender, column) + ": " + it));
+          .ifPresent(it -> complaints.add(title(column) + ": " + it));
     }
     results.restarts(contender.id()).stream()
         .map(RollingRestart::firstError)
@@ -150,8 +150,8 @@ record Report(
         .toList();
   }
 
-  private String title(Contender contender, String column) {
-    return Stream.concat(plan.loadsWithCold(contender.work()).stream(), plan.allArrivals().stream())
+  private String title(String column) {
+    return Stream.concat(plan.loadsWithCold().stream(), plan.allArrivals().stream())
         .filter(load -> load.toString().equals(column))
         .map(Load::title)
         .findFirst()

@@ -24,7 +24,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
           case THROUGHPUT -> this::throughput;
           case ARRIVALS -> this::arrivals;
           case CACHED -> this::cached;
-          case CLIENTS -> () -> clientCurve(lockServices());
+          case CLIENTS -> () -> clientCurve(contenders);
           case PEERS -> this::peers;
           case FAILOVER -> () -> failOver(failingOver());
           case RESTART -> this::restart;
@@ -60,7 +60,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
   private void coldArrivals() {
     for (int start = 1; start <= plan.trials().starts(); start++) {
       for (Load load : plan.coldArrivals()) {
-        for (Contender system : inOrderOf(start, lockServices())) {
+        for (Contender system : inOrderOf(start, contenders)) {
           turns.startAndMeasure(system, load);
           turns.stop(List.of(system));
         }
@@ -72,10 +72,10 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
     if (plan.arrivals().isEmpty()) {
       return;
     }
-    turns.start(lockServices());
+    turns.start(contenders);
     for (int round = 1; round <= plan.timing().rounds(); round++) {
       for (Load load : plan.arrivals()) {
-        inOrderOf(round, lockServices()).forEach(it -> turns.load(it, load));
+        inOrderOf(round, contenders).forEach(it -> turns.load(it, load));
       }
     }
   }
@@ -94,10 +94,8 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
     turns.start(contenders);
     for (int round = 1; round <= plan.timing().rounds(); round++) {
       turns.floor();
-      for (Contender.Work work : Contender.Work.values()) {
-        for (Load load : plan.loads(work)) {
-          contenders.stream().filter(it -> it.work() == work).forEach(it -> turns.load(it, load));
-        }
+      for (Load load : plan.pairs()) {
+        contenders.forEach(it -> turns.load(it, load));
       }
     }
   }
@@ -226,10 +224,6 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
 
   private List<Contender> failingOver() {
     return contenders.stream().filter(Contender::failsOver).toList();
-  }
-
-  private List<Contender> lockServices() {
-    return contenders.stream().filter(it -> it.work() == Contender.Work.PAIRS).toList();
   }
 
   /** Those variants whose system is selected. */

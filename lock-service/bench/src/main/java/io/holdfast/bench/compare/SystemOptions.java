@@ -55,14 +55,12 @@ final class SystemOptions {
   }
 
   /** The chosen systems that can run. The others are noted in the results. */
-  List<Contender> available(boolean full, Results results, OptionCheck check) {
+  List<Contender> available(Results results, OptionCheck check) {
     List<Contender> wanted =
         systems != null
             ? check.parsed(systems, Contender::parse, "--systems")
-            : Contender.ALL.stream()
-                .filter(it -> !Contender.ON_REQUEST.contains(it))
-                .filter(it -> !full || it.work() == Contender.Work.PAIRS)
-                .toList();
+            : Contender.ALL.stream().filter(it -> !Contender.ON_REQUEST.contains(it)).toList();
+
     List<Contender> found = new ArrayList<>();
     for (Contender contender : wanted) {
       contender

@@ -27,7 +27,7 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
   List<Table> all() {
     Stream<Table> tables =
         Stream.of(
-            rates(Contender.Work.PAIRS, "Acquire-release pairs", "pair"),
+            rates(),
             arrivals(),
             warmUps(),
             floor(),
@@ -37,8 +37,7 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
             restarts(),
             new Bursts(results, plan.bursts()).table(),
             delay(),
-            achievedDelay(),
-            rates(Contender.Work.COMMANDS, "Commands to a replicated log", "command"));
+            achievedDelay());
     return Stream.concat(tables, new ZoneTables(results, plan.zones()).all().stream())
         .filter(table -> !table.isEmpty())
         .toList();
@@ -63,22 +62,22 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     return Stream.of(clients, peers, held).filter(curves -> !curves.isEmpty()).toList();
   }
 
-  private Table rates(Contender.Work work, String title, String unit) {
+  private Table rates() {
     Table table =
         new Table(
-            title,
+            "Acquire-release pairs",
             3,
             "load",
             "system",
             "durability",
-            unit + "s/s",
+            "pairs/s",
             "Holdfast / system",
             "p50 ms",
             "p99 ms",
-            "server CPU us/" + unit,
-            "client CPU us/" + unit,
+            "server CPU us/pair",
+            "client CPU us/pair",
             "background cores");
-    for (Load load : plan.loadsWithCold(work)) {
+    for (Load load : plan.loadsWithCold()) {
       for (Contender contender : contenders) {
         results
             .total(contender.id(), load.toString())
@@ -141,12 +140,11 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
       name(contender),
       contender.durability(),
       whole(results.medianRate(id, load.toString())),
-      ratio(results.medianRatio(contender.work().ours(), id, load.toString())),
+      ratio(results.medianRatio(OURS, id, load.toString())),
       decimal(total.percentileMillis(50)),
       decimal(total.percentileMillis(99)),
       whole(total.serverCpuMicros()),
-      // The load of a replicated log is made by its leader.
-      contender.work() == Contender.Work.COMMANDS ? "-" : whole(total.driverCpuMicros()),
+      whole(total.driverCpuMicros()),
       decimal(total.otherCores())
     };
   }

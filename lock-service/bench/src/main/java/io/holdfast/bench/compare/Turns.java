@@ -64,9 +64,8 @@ final class Turns implements AutoCloseable {
   void start(List<Contender> contenders) {
     for (Contender contender : contenders) {
       if (!workers.containsKey(contender)) {
-        List<Load> loads = contender.work().warmUpLoads();
-        startUnder(contender, loads.get(0));
-        attempt(contender, worker -> warmUntilLevel(contender, worker, loads));
+        startUnder(contender, Load.WARM_UP.get(0));
+        attempt(contender, worker -> warmUntilLevel(contender, worker));
       }
     }
   }
@@ -93,17 +92,16 @@ final class Turns implements AutoCloseable {
     for (Contender contender : contenders) {
       if (!workers.containsKey(contender)) {
         launch(contender);
-        warmUp(contender, contender.work().warmUpLoads().subList(0, 1), timing.warmUpSeconds());
+        warmUp(contender, Load.WARM_UP.subList(0, 1), timing.warmUpSeconds());
       }
     }
   }
 
-  private void warmUntilLevel(Contender contender, WorkerProcess worker, List<Load> loads)
-      throws IOException {
+  private void warmUntilLevel(Contender contender, WorkerProcess worker) throws IOException {
     WarmUp warmUp = new WarmUp();
-    while (warmUp.seconds() < timing.firstWarmUpSeconds() * loads.size()
+    while (warmUp.seconds() < timing.firstWarmUpSeconds() * Load.WARM_UP.size()
         || (warmUp.isRising() && warmUp.seconds() < timing.firstWarmUpSecondsMax())) {
-      for (Load load : loads) {
+      for (Load load : Load.WARM_UP) {
         warmUp.add(load, warm(worker, load, 0, WarmUp.SLICE_SECONDS).perSecond());
       }
     }

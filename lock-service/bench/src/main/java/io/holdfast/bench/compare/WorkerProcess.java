@@ -3,7 +3,6 @@ package io.holdfast.bench.compare;
 import io.holdfast.bench.worker.Burst;
 import io.holdfast.bench.worker.Line;
 import io.holdfast.bench.worker.Measured;
-import io.holdfast.bench.worker.RaftGroup;
 import io.holdfast.bench.worker.RollingRestart;
 import io.holdfast.bench.worker.Worker;
 import io.holdfast.cli.cluster.ChildProcess;
@@ -53,13 +52,8 @@ final class WorkerProcess implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(RunningJava.program());
     command.addAll(JVM_OPTIONS);
-    Class<?> main =
-        switch (contender.work()) {
-          case PAIRS -> Worker.class;
-          case COMMANDS -> RaftGroup.class;
-        };
     command.addAll(programs.workerOptions(contender));
-    command.addAll(List.of(main.getName(), contender.factory(), directory.toString()));
+    command.addAll(List.of(Worker.class.getName(), contender.factory(), directory.toString()));
     if (contender.zones() > 0) {
       command.add(String.valueOf(contender.zones()));
     }

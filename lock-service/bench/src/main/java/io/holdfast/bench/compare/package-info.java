@@ -1,10 +1,9 @@
 /**
  * The comparison program: the same work on Holdfast and on its peers, in turns, in one table.
  *
- * <p>Outside the measured time, each lock is held for 1 ms, so that overlapping grants show. The
- * replicated logs get 100-byte commands from the leader's process, with fsync. Points of the part
- * {@code clients} that {@code throughput} has not measured get one round, as does the part {@code
- * peers}.
+ * <p>Outside the measured time, each lock is held for 1 ms, so that overlapping grants show. Points
+ * of the part {@code clients} that {@code throughput} has not measured get one round, as does the
+ * part {@code peers}.
  *
  * <p>In the part {@code failover}, the systems take turns, and each restarts its failed member
  * after a trial, so most new leaders have run for only a few seconds. Reconnecting is left to each

@@ -65,7 +65,7 @@ public final class ArrivalLoad implements AutoCloseable {
   /** Makes acquires due while the activity runs, and then waits for the last of them. */
   Outcome measure(int perSecond, Activity activity) throws Exception {
     Run run = new Run(perSecond);
-    Windows windows = new Windows(run.latencies, system::memberPids, /* driverIsMember= */ false);
+    Windows windows = new Windows(run.latencies, system::memberPids);
     Measured measured = windows.around(() -> run.during(activity));
     String first = run.firstError.get();
     Measured errors = Measured.errors(run.errors.sum(), first == null ? "" : first);

@@ -31,7 +31,7 @@ final class HandOvers {
       Future<Boolean> loop = threads.submit(() -> handOvers.repeat(prefix, recall));
       TimeUnit.SECONDS.sleep(order.integer("warmUp"));
       Measured measured =
-          new Windows(handOvers.latencies, system::memberPids, /* driverIsMember= */ false)
+          new Windows(handOvers.latencies, system::memberPids)
               .measure(order.integer("seconds"), order.integer("extra"));
       handOvers.ending = true;
       loop.get(1, TimeUnit.MINUTES);

@@ -67,7 +67,7 @@ public final class LockLoad implements AutoCloseable {
     long halfMillis = TimeUnit.SECONDS.toMillis(warmUpSeconds) / 2;
     holdLocks(halfMillis);
     TimeUnit.MILLISECONDS.sleep(halfMillis);
-    Windows windows = new Windows(latencies, system::memberPids, /* driverIsMember= */ false);
+    Windows windows = new Windows(latencies, system::memberPids);
     Measured measured = windows.measure(seconds, extra);
     holdLocks(CHECKED_MILLIS_MIN - halfMillis);
     String first = firstError.get();

@@ -8,10 +8,10 @@ import org.HdrHistogram.Histogram;
 /**
  * The measurements of a slice of load. Slices can be added.
  *
- * @param operations pairs of acquire and release, acquires that were due, or commands
+ * @param operations pairs of acquire and release, or acquires that were due
  * @param latencyMicros of one operation, in microseconds
  * @param serverCpuSeconds of all members together
- * @param driverCpuSeconds of the process that made the load; 0 where that is a member itself
+ * @param driverCpuSeconds of the process that made the load
  * @param otherCpuSeconds of everything else on the machine, the kernel's own threads included
  * @param overlaps grants of a lock that another client held
  * @param firstError empty if there was none

@@ -59,22 +59,11 @@ public final class Members implements AutoCloseable {
   }
 
   /** Starts a member; what it prints goes to the log in its folder. */
-  public void start(int member, List<String> command) throws IOException {
-    launch(member, command, Logged.ALL);
-  }
-
-  /** As {@link #start}, but its standard input and output are the caller's to use. */
-  ChildProcess startTalking(int member, List<String> command) throws IOException {
-    return launch(member, command, Logged.ERRORS);
-  }
-
-  private synchronized ChildProcess launch(int member, List<String> command, Logged logged)
-      throws IOException {
+  public synchronized void start(int member, List<String> command) throws IOException {
     Path log = folder(member).resolve("member.log");
     ChildProcess process =
-        new ChildProcess("member " + (member + 1), new ProcessBuilder(command), log, logged);
+        new ChildProcess("member " + (member + 1), new ProcessBuilder(command), log, Logged.ALL);
     processes.put(member, process);
-    return process;
   }
 
   /** Ends a member at once (SIGKILL), and waits until it is gone. */

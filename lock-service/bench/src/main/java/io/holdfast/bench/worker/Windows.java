@@ -13,10 +13,8 @@ import org.HdrHistogram.Recorder;
 /**
  * Measures in windows of one second and keeps those in which nothing else ran on the machine.
  * Otherwise the measured system would pay for its neighbours.
- *
- * @param driverIsMember this process is one of the members
  */
-record Windows(Recorder latencies, Supplier<List<Long>> members, boolean driverIsMember) {
+record Windows(Recorder latencies, Supplier<List<Long>> members) {
   /** Cores that others may keep busy in a window that counts as quiet. */
   static final double OTHERS_CORES_MAX = 0.3;
 
@@ -69,7 +67,7 @@ record Windows(Recorder latencies, Supplier<List<Long>> members, boolean driverI
         System.nanoTime(),
         latencies.getIntervalHistogram(),
         ProcessCpu.secondsOf(members.get()),
-        driverIsMember ? 0 : ProcessCpu.secondsOf(ProcessHandle.current().pid()),
+        ProcessCpu.secondsOf(ProcessHandle.current().pid()),
         ProcessCpu.machineSeconds());
   }
 

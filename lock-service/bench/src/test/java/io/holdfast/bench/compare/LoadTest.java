@@ -12,7 +12,6 @@ class LoadTest {
   void isReadAsItIsWritten() {
     assertThat(Load.Pairs.parse("64x8")).isEqualTo(new Load.Pairs(64, 8)).hasToString("64x8");
     assertThat(Load.Pairs.parse("16x1").title()).isEqualTo("16 clients, 1 lock");
-    assertThat(Load.Commands.parse("128")).isEqualTo(new Load.Commands(128)).hasToString("128");
   }
 
   @ParameterizedTest

@@ -28,7 +28,6 @@ class ReportTest {
           new Plan(
               EnumSet.allOf(Part.class),
               List.of(new Load.Pairs(64, 64)),
-              List.of(),
               List.of(1, 64),
               List.of(1_000),
               List.of(Load.arrivals("1000")),
@@ -273,8 +272,7 @@ class ReportTest {
 
   @Test
   void eachLockServiceHasItsOwnColourInAChart() {
-    List<Contender> systems =
-        Contender.ALL.stream().filter(it -> it.work() == Contender.Work.PAIRS).toList();
+    List<Contender> systems = Contender.ALL;
     Curves curves = new Curves("clients", "Pairs", "clients", List.of(1));
     for (Contender system : systems) {
       results.add(system.id(), "1x1", measured(1_000, ""));
