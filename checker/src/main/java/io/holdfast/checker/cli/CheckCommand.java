@@ -17,6 +17,7 @@ import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.Method;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
+import io.holdfast.pages.ShellQuotes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -104,7 +105,7 @@ public final class CheckCommand {
     }
     command =
         "holdfast check "
-            + Stream.of(words).map(CheckCommand::quoted).collect(Collectors.joining(" "));
+            + Stream.of(words).map(ShellQuotes::word).collect(Collectors.joining(" "));
     List<Path> files = new ArrayList<>();
     for (Path path : arguments.paths) {
       try {
@@ -291,11 +292,6 @@ public final class CheckCommand {
     } finally {
       progress.finish();
     }
-  }
-
-  /** The word as a POSIX shell must be given it. */
-  private static String quoted(String word) {
-    return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   private void writeReport(Path target, Checked result, Model<?> model, History history) {

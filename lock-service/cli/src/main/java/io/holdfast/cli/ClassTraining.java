@@ -1,6 +1,7 @@
 package io.holdfast.cli;
 
 import io.holdfast.cli.cluster.ClusterPlan;
+import io.holdfast.cli.cluster.Folders;
 import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.client.HoldfastClient;
@@ -16,11 +17,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Runs three peers in this process and uses them as a client does. The launcher starts it once with
@@ -108,8 +107,8 @@ final class ClassTraining {
   }
 
   private static void delete(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+    try {
+      Folders.delete(directory);
     } catch (IOException left) {
       // A temporary folder that stays behind does no harm.
     }

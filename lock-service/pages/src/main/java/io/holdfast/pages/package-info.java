@@ -1,5 +1,6 @@
 /**
- * HTML pages, SVG charts and JUnit XML for the checker, the harness and the benchmarks. Internal.
+ * HTML pages, SVG charts, JUnit XML and shell quoting for the checker, the harness and the
+ * benchmarks. Internal.
  */
 @NullMarked
 package io.holdfast.pages;

@@ -11,6 +11,7 @@ import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.Workloads;
+import io.holdfast.pages.ShellQuotes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,7 +143,9 @@ final class ClientSetup implements AutoCloseable {
               : ClientProcesses.start(system, DriverProcess.shell(driver), wanted, access(system));
     } catch (IOException e) {
       String option =
-          driver == null ? "the 'driver' of " + system.name() : "--driver " + quoted(driver);
+          driver == null
+              ? "the 'driver' of " + system.name()
+              : "--driver " + ShellQuotes.word(driver);
       throw wrong(option + ": " + e.getMessage());
     }
     boolean open = caFile == null && tokenFile == null;
@@ -262,17 +265,12 @@ final class ClientSetup implements AutoCloseable {
   /** The arguments that repeat the placement of peers and clients, each with a leading space. */
   String arguments(String on, int peers) {
     return (!endpoints.isEmpty()
-            ? " --endpoints " + quoted(String.join(",", endpoints))
+            ? " --endpoints " + ShellQuotes.word(String.join(",", endpoints))
             : " --on " + on + " --peers " + peers)
-        + (caFile == null ? "" : " --tls-ca " + quoted(caFile.toString()))
-        + (tokenFile == null ? "" : " --auth-token-file " + quoted(tokenFile.toString()))
-        + (driver == null ? "" : " --driver " + quoted(driver))
+        + (caFile == null ? "" : " --tls-ca " + ShellQuotes.word(caFile.toString()))
+        + (tokenFile == null ? "" : " --auth-token-file " + ShellQuotes.word(tokenFile.toString()))
+        + (driver == null ? "" : " --driver " + ShellQuotes.word(driver))
         + (count == null ? "" : " --client-processes " + count);
-  }
-
-  /** As one word of a shell. */
-  static String quoted(String word) {
-    return word.matches("[\\w./:,=-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   /** {@link #close} copies the drivers' logs into this run folder. */

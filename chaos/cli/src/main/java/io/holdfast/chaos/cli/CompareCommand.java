@@ -5,6 +5,7 @@ import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.cli.cluster.ChildProcess;
 import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.cli.text.Durations;
+import io.holdfast.pages.ShellQuotes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -209,8 +210,8 @@ final class CompareCommand implements Callable<Integer> {
             RunningJava.launcher(),
             String.join(",", systems),
             String.join(",", faults),
-            ClientSetup.quoted(timeLimit),
-            ClientSetup.quoted(every),
+            ShellQuotes.word(timeLimit),
+            ShellQuotes.word(every),
             seed);
   }
 

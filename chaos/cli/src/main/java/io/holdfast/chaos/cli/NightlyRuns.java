@@ -5,6 +5,7 @@ import io.holdfast.chaos.report.FailedRun;
 import io.holdfast.chaos.report.Night.Attempt;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.cli.cluster.RunningJava;
+import io.holdfast.pages.ShellQuotes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +93,7 @@ record NightlyRuns(NightlyCommand.Runner runner, Path out, String system, long n
       }
     }
     String command =
-        Stream.concat(options.stream().map(ClientSetup::quoted), Stream.of("--seed", seed))
+        Stream.concat(options.stream().map(ShellQuotes::word), Stream.of("--seed", seed))
             .collect(Collectors.joining(" ", RunningJava.launcher() + " chaos run ", ""));
     FailedRun failed =
         new FailedRun(startedAt.toString(), system, group, command, cause, relative(folder.log()));

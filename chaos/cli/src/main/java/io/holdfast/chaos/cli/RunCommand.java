@@ -18,6 +18,7 @@ import io.holdfast.chaos.workload.Workloads;
 import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.cli.text.Durations;
 import io.holdfast.cli.text.MaskingWriter;
+import io.holdfast.pages.ShellQuotes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -527,16 +528,16 @@ final class RunCommand implements Callable<Integer> {
     StringBuilder command =
         new StringBuilder(RunningJava.launcher() + " chaos run" + clientSetup.arguments(on, peers));
     if (!systemName.equals("holdfast")) {
-      command.append(" --system ").append(ClientSetup.quoted(systemName));
+      command.append(" --system ").append(ShellQuotes.word(systemName));
     }
     command.append(" --workload ").append(String.join(",", workloads));
     command.append(" --faults ").append(String.join(",", faults));
     if (skipsUnsupported) {
       command.append(" " + RunSettings.SKIP_UNSUPPORTED);
     }
-    command.append(" --time-limit ").append(ClientSetup.quoted(timeLimit));
+    command.append(" --time-limit ").append(ShellQuotes.word(timeLimit));
     if (!on.equals(SimulatedConductor.ON)) {
-      command.append(" --every ").append(ClientSetup.quoted(every)).append(scheduling.arguments());
+      command.append(" --every ").append(ShellQuotes.word(every)).append(scheduling.arguments());
     } else if (spec.commandLine().getParseResult().hasMatchedOption("--every")) {
       spec.commandLine()
           .getErr()
@@ -544,9 +545,9 @@ final class RunCommand implements Callable<Integer> {
               "holdfast chaos: --every is ignored: in a simulation the seed sets the intervals");
     }
     command.append(" --rate ").append(rate == Math.rint(rate) ? "" + (long) rate : "" + rate);
-    command.append(" --clients ").append(clients).append(" --ttl ").append(ClientSetup.quoted(ttl));
+    command.append(" --clients ").append(clients).append(" --ttl ").append(ShellQuotes.word(ttl));
     peerSettings.forEach(
-        setting -> command.append(" --peer-set ").append(ClientSetup.quoted(setting)));
+        setting -> command.append(" --peer-set ").append(ShellQuotes.word(setting)));
     if (secured) {
       command.append(" " + SECURED);
     }

@@ -13,6 +13,7 @@ import io.holdfast.chaos.run.Progress;
 import io.holdfast.chaos.run.TrialProgress;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.cli.text.Durations;
+import io.holdfast.pages.ShellQuotes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -149,7 +150,7 @@ final class ScheduleOptions {
     }
     return (overlap == 1 ? "" : " --overlap " + overlap)
         + (shapes.isEmpty() ? "" : " --shapes " + String.join(",", shapes))
-        + (scenes == null ? "" : " --scenes " + ClientSetup.quoted(scenes));
+        + (scenes == null ? "" : " --scenes " + ShellQuotes.word(scenes));
   }
 
   /** Shrinks an invalid run, if that was asked for. The further runs are kept in its folder. */

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.descriptor;
 
+import io.holdfast.pages.ShellQuotes;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -57,8 +58,8 @@ final class ShellTemplate {
       boolean redirects = template.startsWith("<", done) || template.startsWith(">", done);
       command.append(
           switch (context) {
-            case BARE -> plain && !redirects ? value : "'" + value.replace("'", "'\\''") + "'";
-            case SINGLE_QUOTES -> value.replace("'", "'\\''");
+            case BARE -> plain && !redirects ? value : ShellQuotes.quoted(value);
+            case SINGLE_QUOTES -> ShellQuotes.escaped(value);
             case DOUBLE_QUOTES -> value.replaceAll("[$`\"\\\\]", "\\\\$0");
             case UNKNOWN -> {
               if (!plain) {

@@ -4,6 +4,7 @@ import io.holdfast.chaos.cluster.Listeners;
 import io.holdfast.chaos.cluster.PacketFilter;
 import io.holdfast.chaos.hosts.Inventory.Commands;
 import io.holdfast.chaos.hosts.Inventory.Service;
+import io.holdfast.pages.ShellQuotes;
 import java.util.List;
 
 /**
@@ -230,16 +231,14 @@ final class Scripts {
 
   /** The command is in no process's arguments, where {@code pgrep -f} would match it. */
   private static String evaluate(String command) {
-    return "(set +e; eval " + quoted(command) + ")";
+    return "(set +e; eval " + ShellQuotes.quoted(command) + ")";
   }
 
   /** As {@link #evaluate}, in a session that outlives the connection. */
   private static String detached(String command) {
-    return "hf_run=" + quoted(command) + " $(command -v setsid) sh -c 'eval \"$hf_run\"'";
-  }
-
-  private static String quoted(String text) {
-    return "'" + text.replace("'", "'\\''") + "'";
+    return "hf_run="
+        + ShellQuotes.quoted(command)
+        + " $(command -v setsid) sh -c 'eval \"$hf_run\"'";
   }
 
   /** Drops packets in a chain of its own, so that no other rule is ever removed. */

@@ -1,9 +1,8 @@
 package io.holdfast.chaos.conformance;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.holdfast.chaos.processes.ProcessCluster;
 import io.holdfast.cli.cluster.Folders;
+import io.holdfast.cli.cluster.ServerCertificate;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.ClientListener;
@@ -13,10 +12,8 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -29,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class Peers implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final String STORE_PASSWORD = "conformance";
 
   private final Path folder;
   private final String token = UUID.randomUUID().toString();
@@ -79,12 +75,8 @@ final class Peers implements AutoCloseable {
 
   private List<String> security()
       throws IOException, InterruptedException, GeneralSecurityException {
-    KeyStore own = selfSigned("own");
-    Path key = folder.resolve("own.key");
-    writePem(key, "PRIVATE KEY", own.getKey("own", STORE_PASSWORD.toCharArray()).getEncoded());
-    writePem(caFile(), "CERTIFICATE", own.getCertificate("own").getEncoded());
-    writePem(
-        wrongCaFile(), "CERTIFICATE", selfSigned("wrong").getCertificate("wrong").getEncoded());
+    Path key = selfSigned("own").key();
+    selfSigned("wrong");
     Path principals = folder.resolve("principals.json");
     Principal.write(
         principals, List.of(new Principal("conformance", token, List.of("acquire", "read"))));
@@ -96,27 +88,9 @@ final class Peers implements AutoCloseable {
         "auth.principals-file = " + principals);
   }
 
-  /** The JDK has no API that makes a certificate, only this tool. */
-  private KeyStore selfSigned(String name)
+  private ServerCertificate selfSigned(String name)
       throws IOException, InterruptedException, GeneralSecurityException {
-    Path store = folder.resolve(name + ".p12");
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-genkeypair", "-keyalg", "EC"));
-    command.addAll(List.of("-alias", name, "-dname", "CN=" + name, "-ext", "san=ip:127.0.0.1"));
-    command.addAll(List.of("-keystore", store.toString(), "-storepass", STORE_PASSWORD));
-    Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(keytool.getInputStream().readAllBytes(), UTF_8);
-    if (keytool.waitFor() != 0) {
-      throw new IOException("keytool failed: " + output);
-    }
-    return KeyStore.getInstance(store.toFile(), STORE_PASSWORD.toCharArray());
-  }
-
-  private static void writePem(Path file, String label, byte[] der) throws IOException {
-    String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-    Files.writeString(
-        file, "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n".formatted(label, text));
+    return ServerCertificate.create(folder, name, "-keyalg", "EC", "-ext", "san=ip:127.0.0.1");
   }
 
   ProcessCluster cluster() {
