@@ -10,9 +10,7 @@ import io.holdfast.raft.log.ConflictSearch;
 import io.holdfast.raft.membership.MembershipChange;
 import io.holdfast.raft.membership.Quorum;
 import io.holdfast.raft.message.MatchResult;
-import io.holdfast.raft.message.MatchResult.Held;
 import io.holdfast.raft.message.MatchResult.IndexNotMatched;
-import io.holdfast.raft.message.MatchResult.Lost;
 import io.holdfast.raft.message.MatchResult.Matched;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.Message.AppendEntriesReply;
@@ -372,10 +370,6 @@ final class LeaderRole {
     }
     if (result instanceof Matched matched) {
       onMatched(tracker, reply.previous().index(), matched.matchIndex());
-    } else if (result instanceof Held || result instanceof Lost) {
-      // A peer of the first release that lost its store. It is taken back once it runs this
-      // program.
-      tracker.pauseProbe();
     } else if (reply.previous().equals(EntryId.NONE)) {
       tracker.receivesFragments(); // No log refuses an append after index 0.
     } else if (tracker.isCurrentRefusal(reply.previous().index())) {

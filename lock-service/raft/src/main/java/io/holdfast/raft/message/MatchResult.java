@@ -7,13 +7,11 @@ public sealed interface MatchResult {
   /** Which result this is, for an exhaustive switch. */
   Kind kind();
 
-  /** The kinds of result, with their numbers on the wire. */
+  /** The kinds of result, with their numbers on the wire. 4 and 5 are retired. */
   enum Kind implements Numbered {
     MATCHED(1),
     INDEX_NOT_MATCHED(2),
-    TERM_NOT_MATCHED(3),
-    HELD(4),
-    LOST(5);
+    TERM_NOT_MATCHED(3);
 
     private final int number;
 
@@ -52,25 +50,6 @@ public sealed interface MatchResult {
     @Override
     public Kind kind() {
       return Kind.TERM_NOT_MATCHED;
-    }
-  }
-
-  /**
-   * As {@link Matched}, from a follower that lost what it held before and abstains: it must not be
-   * counted.
-   */
-  record Held(long matchIndex) implements MatchResult {
-    @Override
-    public Kind kind() {
-      return Kind.HELD;
-    }
-  }
-
-  /** As {@link IndexNotMatched}, from a follower that lost what it held before and abstains. */
-  record Lost(long lastIndex) implements MatchResult {
-    @Override
-    public Kind kind() {
-      return Kind.LOST;
     }
   }
 }

@@ -1,8 +1,6 @@
 package io.holdfast.raft.message;
 
-import io.holdfast.raft.message.MatchResult.Held;
 import io.holdfast.raft.message.MatchResult.IndexNotMatched;
-import io.holdfast.raft.message.MatchResult.Lost;
 import io.holdfast.raft.message.MatchResult.Matched;
 import io.holdfast.raft.message.MatchResult.TermNotMatched;
 import io.holdfast.raft.wire.WireReader;
@@ -24,8 +22,6 @@ final class MatchResultLayout {
         out.number(mismatch.conflictTerm());
         out.number(mismatch.firstConflictIndex());
       }
-      case HELD -> out.number(((Held) result).matchIndex());
-      case LOST -> out.number(((Lost) result).lastIndex());
     }
   }
 
@@ -35,8 +31,6 @@ final class MatchResultLayout {
       case INDEX_NOT_MATCHED -> new IndexNotMatched(in.number("lastIndex"));
       case TERM_NOT_MATCHED ->
           new TermNotMatched(in.number("conflictTerm"), in.number("firstConflictIndex"));
-      case HELD -> new Held(in.number("matchIndex"));
-      case LOST -> new Lost(in.number("lastIndex"));
     };
   }
 }

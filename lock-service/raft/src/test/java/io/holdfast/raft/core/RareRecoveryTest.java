@@ -9,9 +9,7 @@ import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.SnapshotDescriptor;
-import io.holdfast.raft.message.MatchResult;
 import io.holdfast.raft.message.Message.AppendEntries;
-import io.holdfast.raft.message.Message.AppendEntriesReply;
 import io.holdfast.raft.message.Message.FoundingRequest;
 import io.holdfast.raft.spi.LogStorage;
 import java.util.List;
@@ -72,19 +70,6 @@ class RareRecoveryTest {
             0);
     assertThat(core.currentTerm()).isEqualTo(3);
     assertThat(core.votedFor()).isEmpty();
-  }
-
-  @Test
-  void aPeerOfTheFirstReleaseThatLostItsStoreIsSentNoEntries() {
-    bench.elect(1);
-    EntryId last = bench.core(1).lastEntry();
-    bench.step(2, 1, new AppendEntriesReply(last.term(), last, new MatchResult.Lost(0), 0));
-    bench.drop(it -> true);
-    bench.propose(1, 10);
-    assertThat(bench.underWay())
-        .filteredOn(it -> it.message() instanceof AppendEntries)
-        .extracting(CoreBench.Envelope::to)
-        .containsExactly(id(3));
   }
 
   @Test

@@ -12,9 +12,7 @@ import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.SnapshotId;
 import io.holdfast.raft.message.CodecException.Reason;
-import io.holdfast.raft.message.MatchResult.Held;
 import io.holdfast.raft.message.MatchResult.IndexNotMatched;
-import io.holdfast.raft.message.MatchResult.Lost;
 import io.holdfast.raft.message.MatchResult.Matched;
 import io.holdfast.raft.message.MatchResult.TermNotMatched;
 import io.holdfast.raft.message.Message.AppendEntries;
@@ -252,8 +250,6 @@ class MessageCodecTest {
     samples.put("Matched", new AppendEntriesReply(9, last, new Matched(303), 41));
     samples.put("IndexNotMatched", new AppendEntriesReply(9, last, new IndexNotMatched(128), 41));
     samples.put("TermNotMatched", new AppendEntriesReply(9, last, new TermNotMatched(4, 127), 41));
-    samples.put("Held", new AppendEntriesReply(9, last, new Held(303), 0));
-    samples.put("Lost", new AppendEntriesReply(9, last, new Lost(128), 0));
     samples.put("Heartbeat", new Heartbeat(9, 16_384, Long.MAX_VALUE));
     samples.put("HeartbeatReply", new HeartbeatReply(9, 42));
     samples.put("InstallSnapshot", snapshotOf(Configuration.ofVoters(List.of(member))));

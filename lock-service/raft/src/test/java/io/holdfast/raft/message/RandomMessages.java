@@ -8,9 +8,7 @@ import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.SnapshotId;
-import io.holdfast.raft.message.MatchResult.Held;
 import io.holdfast.raft.message.MatchResult.IndexNotMatched;
-import io.holdfast.raft.message.MatchResult.Lost;
 import io.holdfast.raft.message.MatchResult.Matched;
 import io.holdfast.raft.message.MatchResult.TermNotMatched;
 import io.holdfast.raft.message.Message.AppendEntries;
@@ -83,11 +81,9 @@ final class RandomMessages {
   }
 
   private MatchResult matchResult() {
-    return switch (random.nextInt(5)) {
+    return switch (random.nextInt(3)) {
       case 0 -> new Matched(number());
       case 1 -> new IndexNotMatched(number());
-      case 2 -> new Held(number());
-      case 3 -> new Lost(number());
       default -> new TermNotMatched(number(), number());
     };
   }
