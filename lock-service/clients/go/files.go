@@ -3,17 +3,19 @@ package holdfast
 import (
 	"bytes"
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"unicode"
 	"unicode/utf16"
+	"unicode/utf8"
 )
 
 const (
@@ -63,24 +65,24 @@ func (f Files) check(config *Config) error {
 // credentials are the contents of Files. A field is nil without its file.
 type credentials struct {
 	token       *reloaded[string]
-	roots       *reloaded[authorities]
+	roots       *reloaded[*x509.CertPool]
 	certificate *reloaded[tls.Certificate]
 }
 
 func (f Files) load(log *logger) (loaded credentials, err error) {
 	var tokenErr, rootsErr, certificateErr error
 	if f.Token != "" {
-		token := newFile(log, "the token file", f.Token, tokenFileBytesMax)
+		token := newFile("the token file", f.Token, tokenFileBytesMax)
 		loaded.token, tokenErr = newReloaded(log, token.token)
 	}
 	if f.CA != "" {
-		loaded.roots, rootsErr = newReloaded(log, newFile(log, "the CA file", f.CA, pemFileBytesMax).roots)
+		loaded.roots, rootsErr = newReloaded(log, newFile("the CA file", f.CA, pemFileBytesMax).roots)
 	}
 	if f.Key != "" {
-		chain := newFile(log, "the certificate file", f.Certificate, pemFileBytesMax)
+		chain := newFile("the certificate file", f.Certificate, pemFileBytesMax)
 		key := chain
 		if f.Key != f.Certificate {
-			key = newFile(log, "the key file", f.Key, pemFileBytesMax)
+			key = newFile("the key file", f.Key, pemFileBytesMax)
 		}
 		loaded.certificate, certificateErr = newReloaded(log, func() (tls.Certificate, error) { return keyPair(chain, key) })
 	}
@@ -94,7 +96,7 @@ func (c credentials) tlsConfig(template *tls.Config) *tls.Config {
 		if config == nil {
 			config = new(tls.Config)
 		}
-		c.roots.get().applyTo(config)
+		config.RootCAs = c.roots.get()
 	}
 	if c.certificate != nil {
 		config.Certificates = []tls.Certificate{c.certificate.get()}
@@ -137,12 +139,10 @@ type file struct {
 	bytesMax int64
 	isRead   bool
 	once     []byte // the content of what cannot be read again
-	log      *logger
-	warned   map[*regexp.Regexp][]string // the last warnings about each kind of PEM block
 }
 
-func newFile(log *logger, kind, path string, bytesMax int64) *file {
-	f := &file{name: fmt.Sprintf("%s %q", kind, path), path: path, bytesMax: bytesMax, log: log, warned: map[*regexp.Regexp][]string{}}
+func newFile(kind, path string, bytesMax int64) *file {
+	f := &file{name: fmt.Sprintf("%s %q", kind, path), path: path, bytesMax: bytesMax}
 	if absolute, err := filepath.Abs(path); err == nil { // The program may change its directory.
 		f.path = absolute
 	}
@@ -158,16 +158,26 @@ func (f *file) text() ([]byte, error) {
 	if err != nil {
 		return nil, invalid("%s cannot be read: %v", f.name, err)
 	}
+	text, isValid := decode(content)
+	if !isValid {
+		return nil, invalid("%s is not valid UTF-8, nor UTF-16 with a byte order mark", f.name)
+	}
+	return text, nil
+}
+
+// decode converts from the encoding that the byte order mark names, which is UTF-8 without one.
+func decode(content []byte) (text []byte, isValid bool) {
 	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
 		if len(content) >= 2 && len(content)%2 == 0 && order.Uint16(content) == 0xfeff {
-			units := make([]uint16, len(content)/2)
+			units := make([]uint16, len(content)/2-1)
 			for i := range units {
-				units[i] = order.Uint16(content[2*i:])
+				units[i] = order.Uint16(content[2*i+2:])
 			}
-			content = []byte(string(utf16.Decode(units)))
+			runes := utf16.Decode(units) // It replaces half a surrogate pair.
+			return []byte(string(runes)), slices.Equal(utf16.Encode(runes), units)
 		}
 	}
-	return bytes.TrimPrefix(content, []byte("\ufeff")), nil
+	return bytes.TrimPrefix(content, []byte("\ufeff")), utf8.Valid(content)
 }
 
 func (f *file) read() ([]byte, error) {

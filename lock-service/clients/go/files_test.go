@@ -184,20 +184,21 @@ func TestABadFileIsNamedWithItsCauseButNotItsSecret(t *testing.T) {
 	_, otherKey := selfSigned(t, "other")
 	ca := written(t, certificate)
 	for text, files := range map[string]Files{
-		`"absent" cannot be read`:   {Token: "absent"},
-		"is a directory":            {Token: t.TempDir()},
-		"is empty":                  {Token: written(t, " \n")},
-		"several lines":             {Token: written(t, "secret\nsecret\n")},
-		"not valid UTF-8":           {Token: written(t, "secret\xff")},
-		"more than 65536 bytes":     {Token: written(t, strings.Repeat("secret", 20_000))},
-		"no PEM certificate":        {CA: written(t, key)},
-		"an incomplete certificate": {CA: written(t, certificate[:100]+"\n"+certificate)},
-		"an invalid certificate":    {CA: written(t, strings.ReplaceAll(key, "PRIVATE KEY", "CERTIFICATE"))},
-		"must be set together":      {CA: ca, Certificate: ca},
-		"requires Files.CA":         {Certificate: ca, Key: written(t, key)},
-		"does not match":            {CA: ca, Certificate: ca, Key: written(t, otherKey)},
-		"an encrypted key":          {CA: ca, Certificate: ca, Key: written(t, strings.ReplaceAll(certificate, "CERTIFICATE", "ENCRYPTED PRIVATE KEY"))},
-		"is PEM text":               {CA: ca, Certificate: ca, Key: key + "secret"},
+		`"absent" cannot be read`: {Token: "absent"},
+		"is a directory":          {Token: t.TempDir()},
+		"is empty":                {Token: written(t, " \n")},
+		"several lines":           {Token: written(t, "secret\nsecret\n")},
+		"not valid UTF-8":         {Token: written(t, "secret\xff")},
+		"nor UTF-16":              {Token: written(t, "\xff\xfea\x00\x00\xd8")},
+		"more than 65536 bytes":   {Token: written(t, strings.Repeat("secret", 20_000))},
+		"no PEM certificate":      {CA: written(t, key)},
+		"incomplete or damaged":   {CA: written(t, certificate[:100]+"\n"+certificate)},
+		"an invalid certificate":  {CA: written(t, strings.ReplaceAll(key, "PRIVATE KEY", "CERTIFICATE"))},
+		"must be set together":    {CA: ca, Certificate: ca},
+		"requires Files.CA":       {Certificate: ca, Key: written(t, key)},
+		"does not match":          {CA: ca, Certificate: ca, Key: written(t, otherKey)},
+		"an encrypted key":        {CA: ca, Certificate: ca, Key: written(t, strings.ReplaceAll(certificate, "CERTIFICATE", "ENCRYPTED PRIVATE KEY"))},
+		"is PEM text":             {CA: ca, Certificate: ca, Key: key + "secret"},
 	} {
 		_, err := NewWithFiles(Config{Endpoints: []string{"127.0.0.1"}}, files)
 		assertRefused(t, err, text)

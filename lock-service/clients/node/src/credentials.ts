@@ -1,5 +1,5 @@
 import type { SecureContext } from "node:tls";
-import { crypto, fs, path, tls } from "./builtins.js";
+import { crypto, fs, path, tls, util } from "./builtins.js";
 import { checkText, invalid } from "./check.js";
 import { messageOf } from "./errors.js";
 import type { Host } from "./host.js";
@@ -108,11 +108,18 @@ function load<T>(files: Files, parse: (texts: Texts) => T): T {
   const texts = files.paths.map((name, at) => {
     if (name === undefined) return undefined;
     const isUsedPipe = files.texts[at] !== undefined && !fs.statSync(name).isFile();
-    return isUsedPipe ? files.texts[at] : fs.readFileSync(name, "utf8");
+    return isUsedPipe ? files.texts[at] : decode(fs.readFileSync(name));
   });
   const value = parse(texts);
   files.texts = texts;
   return value;
+}
+
+/** In the encoding that the byte order mark names, which is UTF-8 without one. */
+function decode(bytes: Buffer): string {
+  const mark = bytes.toString("hex", 0, 2);
+  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[mark] ?? "utf-8";
+  return new util.TextDecoder(encoding, { fatal: true }).decode(bytes);
 }
 
 function problemOf(paths: Texts, error: unknown): string {

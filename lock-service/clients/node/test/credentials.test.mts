@@ -29,7 +29,7 @@ test("the variables name the endpoints, the token, the CA and a client certifica
   await fromEnvironment(t, {
     HOLDFAST_ENDPOINTS: ` ${peer.endpoint},`,
     HOLDFAST_BEARER_TOKEN: "second choice",
-    HOLDFAST_BEARER_TOKEN_FILE: file("token", "secret\n"),
+    HOLDFAST_BEARER_TOKEN_FILE: file("token", Buffer.from("\ufeffsecret\r\n", "utf16le")),
     HOLDFAST_TLS_CA: server.path,
     HOLDFAST_TLS_CERTIFICATE: user.path,
     HOLDFAST_TLS_KEY: user.path,
@@ -104,6 +104,7 @@ test("settings that would weaken TLS, or cannot work, fail when the client is cr
     [{ HOLDFAST_TLS_CA: "" }, /HOLDFAST_TLS_CA is empty/],
     [{ HOLDFAST_TLS_CA: file("empty", "") }, /cannot use .*empty/],
     [{ HOLDFAST_TLS_CA: file("text", "no certificate") }, /cannot use .*text/],
+    [{ HOLDFAST_BEARER_TOKEN_FILE: file("latin", Buffer.from("é", "latin1")) }, /latin.*utf-8/],
     [{ HOLDFAST_TLS_KEY: "key" }, /set together/],
     [{ HOLDFAST_TLS_CERTIFICATE: "certificate", HOLDFAST_TLS_KEY: "key" }, /needs a CA/],
     [{ HOLDFAST_BEARER_TOKEN_FILE: join(directory, "missing") }, /cannot use .*missing/],

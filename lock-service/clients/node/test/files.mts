@@ -9,7 +9,7 @@ after(() => {
   rmSync(directory, { recursive: true });
 });
 
-export function file(name: string, content: string): string {
+export function file(name: string, content: string | Buffer): string {
   writeFileSync(join(directory, name), content);
   return join(directory, name);
 }

@@ -100,7 +100,7 @@ class CredentialsTest(ScriptedTest):
     def test_renewed_certificates_are_used_by_the_next_connection(self):
         (ca, _), (certificate, key) = server, _ = self.issue("server"), self.issue("client")
         self.serve_tls(server, certificate)
-        ca.write_bytes(b"\xef\xbb\xbf# \xe9\r\n" + ca.read_bytes().replace(b"\n", b"\r\n"))
+        ca.write_bytes("\ufeff# é\r\n".encode() + ca.read_bytes().replace(b"\n", b"\r\n"))
         self.use_environment(
             {}, ENDPOINTS=self.peer.address, TLS_CA=ca, TLS_CERTIFICATE=certificate, TLS_KEY=key
         )
@@ -112,15 +112,12 @@ class CredentialsTest(ScriptedTest):
             self.reconnect()
         self.assertTrue(lease.is_valid())
 
-    def test_every_format_that_a_peer_reads(self):
+    def test_encodings_and_forms_of_pem_files(self):
         def openssl(*words):
             return subprocess.run(["openssl", *words], check=True, capture_output=True).stdout
 
         def pem(change):
             return lambda path: change(path.read_text())
-
-        def bundle(form):
-            return lambda path: openssl("crl2pkcs7", "-nocrl", "-certfile", path, "-outform", form)
 
         own = certificate, key = self.issue("both")
         self.serve_tls(own, certificate)
@@ -128,25 +125,17 @@ class CredentialsTest(ScriptedTest):
             "UTF-8 with a mark": pem(lambda it: it.replace("\n", "\r\n").encode("utf-8-sig")),
             "UTF-16LE": pem(lambda it: f"\ufeff{it}".encode("utf-16-le")),
             "UTF-16BE": pem(lambda it: f"\ufeff{it}".encode("utf-16-be")),
-            "escaped": pem(lambda it: it.replace("\n", "\\n").encode()),
-            "escaped in quotes": pem(lambda it: '"{}"'.format(it.replace("\n", r"\r\n")).encode()),
-            "one line": pem(lambda it: it.replace("\n", " ").encode()),
-            "indented": pem(lambda it: it.replace("\n", "\n  ").encode()),
-            "CR only": pem(lambda it: it.replace("\n", "\r").encode()),
             "after a comment": pem(
                 lambda it: (re.sub("(?m)^", "# ", it[:99]) + "\n" + it).encode()
             ),
-            "one file": lambda _: key.read_bytes() + b"# \xe9\n" + certificate.read_bytes(),
+            "one file": lambda _: key.read_bytes() + "# é\n".encode() + certificate.read_bytes(),
         }
         formats = {name: (it, it) for name, it in text_formats.items()} | {
             "SEC 1": (Path.read_bytes, lambda it: openssl("pkey", "-traditional", "-in", it)),
-            "DER": (lambda it: openssl("x509", "-outform", "DER", "-in", it), Path.read_bytes),
             "trusted": (
                 lambda it: openssl("x509", "-addtrust", "serverAuth", "-in", it),
                 Path.read_bytes,
             ),
-            "PKCS #7": (bundle("PEM"), Path.read_bytes),
-            "PKCS #7 in DER": (bundle("DER"), Path.read_bytes),
         }
         chain, secret = self.files / "chain", self.files / "secret"
         for name, (write_chain, write_key) in formats.items():
@@ -157,15 +146,6 @@ class CredentialsTest(ScriptedTest):
                 self.use(tls_ca=chain, tls_certificate=chain, tls_key=secret)
                 self.assertTrue(self.lease().is_valid())
                 self.client.close()
-
-    def test_a_ca_that_its_file_rejects_is_not_trusted(self):
-        ca, _ = self.issue("one")
-        marked = self.files / "marked"
-        for setting in ["-addreject serverAuth", "-addtrust emailProtection"]:
-            command = ["openssl", "x509", *setting.split(), "-in", ca, "-out", marked]
-            subprocess.run(command, check=True)
-            with self.subTest(setting), self.assertRaisesRegex(ValueError, "no certificate"):
-                self.use(tls_ca=marked)
 
     def test_unusable_files_are_named_without_their_content(self):
         (ca, key), (_, other_key) = self.issue("one"), self.issue("two")

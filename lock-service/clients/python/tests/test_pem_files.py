@@ -19,7 +19,6 @@ def outcome(files, server):
         credentials = Credentials(None, None, False, files / "ca.pem", own, own)
     except ValueError:
         return "unusable"
-    credentials.reread()  # It must not repeat a warning.
     up, down = ssl.MemoryBIO(), ssl.MemoryBIO()
     client = credentials.tls.wrap_bio(down, up, server_hostname="127.0.0.1")
     peer = server.wrap_bio(up, down, server_side=True)
@@ -43,9 +42,6 @@ class PemFilesTest(IsolatedTest):
         server.verify_mode = ssl.CERT_REQUIRED
         server.load_cert_chain(folder / "plain/own.pem")
         self.assertTrue(cases)
-        for name, expected, _, warning in (it.split("|") for it in cases):
+        for name, expected, _ in (it.split("|") for it in cases):
             with self.subTest(name):
-                with (self.assertLogs if warning else self.assertNoLogs)("holdfast") as logs:
-                    self.assertEqual(outcome(folder / name, server), expected)
-                if warning:
-                    self.assertEqual([warning in it for it in logs.output], [True], logs.output)
+                self.assertEqual(outcome(folder / name, server), expected)

@@ -1,13 +1,16 @@
 """The bearer token and the TLS context, and the files and variables that they come from."""
 
+import codecs
 import os
 import re
 import ssl
-from collections.abc import Callable
+import tempfile
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from typing import Any, Generic, TypeVar
 
-from . import _arguments, _pem
+from . import _arguments
 from ._threads import log
 
 T = TypeVar("T")
@@ -73,7 +76,7 @@ class Credentials:
             raise ValueError("tls_certificate needs tls_ca, or tls=True for the system's CAs")
         self._tls: _Source[ssl.SSLContext | None]
         if ca or tls is True:
-            self._tls = _Source(_TlsFiles(ca, certificate, key).read, ca, certificate, key)
+            self._tls = _Source(partial(_read_tls, ca, certificate, key), ca, certificate, key)
         else:
             given = tls if isinstance(tls, ssl.SSLContext) else None
             self._tls = _Source(lambda: given)
@@ -155,9 +158,18 @@ def _read(path: str, bytes_max: int = PEM_FILE_BYTES_MAX) -> bytes:
     return content
 
 
+def _decode(content: bytes) -> str:
+    """In the encoding that the byte order mark names, which is UTF-8 without one."""
+    is_wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    try:
+        return content.decode("utf-16" if is_wide else "utf-8-sig")
+    except UnicodeDecodeError:
+        raise ValueError("it is not UTF-8 text, nor UTF-16 with a byte order mark") from None
+
+
 def _read_token(path: str) -> str | None:
     try:
-        token = _pem.decode(_read(path, TOKEN_FILE_BYTES_MAX)).strip()
+        token = _decode(_read(path, TOKEN_FILE_BYTES_MAX)).strip()
         if not token or re.search(r"[\x00-\x1f\x7f-\x9f]", token):
             raise ValueError("it must have exactly one line, without control characters")
         return _arguments.token(token)
@@ -165,55 +177,51 @@ def _read_token(path: str) -> str | None:
         raise _unusable(f"the token file {path}", error) from None
 
 
-class _TlsFiles:
-    """Makes contexts, and logs each warning about the files once for as long as it applies."""
-
-    def __init__(self, ca: str | None, certificate: str | None, key: str | None) -> None:
-        self._paths = ca, certificate, key
-        self._warnings: set[tuple[str, str]] = set()
-        self._previous_warnings = self._warnings
-
-    def read(self) -> ssl.SSLContext:
-        ca, certificate, key = self._paths
-        self._previous_warnings, self._warnings = self._warnings, set()
+def _read_tls(ca: str | None, certificate: str | None, key: str | None) -> ssl.SSLContext:
+    try:
+        context = _trusting(ca) if ca else ssl.create_default_context()
+    except (OSError, ValueError) as error:
+        raise _unusable(f"the CA file {ca}", error) from None
+    if certificate and key:
         try:
-            context = self._trusting(ca) if ca else ssl.create_default_context()
+            with ExitStack() as files:
+                chain = files.enter_context(_as_utf8(certificate))
+                secret = chain if key == certificate else files.enter_context(_as_utf8(key))
+                context.load_cert_chain(chain, secret, password=_no_password)
         except (OSError, ValueError) as error:
-            raise _unusable(f"the CA file {ca}", error) from None
-        if certificate and key:
-            try:
-                self._load_own(context, certificate, key)
-            except (OSError, ValueError) as error:
-                what = f"the certificate {certificate} with the key {key}"
-                raise _unusable(what, error) from None
-        return context
+            raise _unusable(f"the certificate {certificate} with the key {key}", error) from None
+    return context
 
-    def _trusting(self, ca: str) -> ssl.SSLContext:
-        trusted, rejected = _pem.authorities(_read(ca), partial(self._warn, ca))
-        context = ssl.create_default_context(cadata=trusted)
-        context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # An intermediate CA suffices.
-        # The default from Python 3.13 refuses a CA without key usage, which the other clients take.
-        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-        if rejected:
-            with _pem.as_file(rejected) as file:  # `cadata` takes no trust settings.
-                context.load_verify_locations(file)
-        return context
 
-    def _load_own(self, context: ssl.SSLContext, certificate: str, key: str) -> None:
-        chain = _read(certificate)
-        secret = chain if key == certificate else _read(key)
-        chain_pem = _pem.certificates(chain, partial(self._warn, certificate))
-        key_pem = _pem.private_key(secret, partial(self._warn, key))
-        with (
-            _pem.as_file(chain_pem, certificate, chain) as chain_file,
-            _pem.as_file(key_pem, key, secret) as key_file,
-        ):
-            context.load_cert_chain(chain_file, key_file, password=_no_password)
+def _trusting(ca: str) -> ssl.SSLContext:
+    with _as_utf8(ca) as file:  # `cadata` would skip a TRUSTED CERTIFICATE that rejects a CA.
+        context = ssl.create_default_context(cafile=file)
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # An intermediate CA suffices.
+    # The default from Python 3.13 refuses a CA without key usage, which the other clients take.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    return context
 
-    def _warn(self, path: str, warning: str) -> None:
-        if (path, warning) not in self._warnings | self._previous_warnings:
-            log.warning("%s: %s", path, warning)
-        self._warnings.add((path, warning))
+
+@contextmanager
+def _as_utf8(path: str) -> Iterator[str]:
+    """The name of a regular file with the text of `path`, for OpenSSL, which decodes nothing.
+
+    That is the original if it has the same bytes. A copy stays in memory where the system can.
+    """
+    content = _read(path)
+    text = _decode(content).encode()
+    if text == content and os.path.isfile(path):
+        yield path
+    elif hasattr(os, "memfd_create") and os.path.isdir("/proc/self/fd"):
+        with open(os.memfd_create("holdfast"), "wb") as memory:
+            memory.write(text)
+            memory.flush()
+            yield f"/proc/self/fd/{memory.fileno()}"
+    else:
+        with tempfile.TemporaryDirectory() as private:
+            with open(os.path.join(private, "copy.pem"), "wb") as copy:
+                copy.write(text)
+            yield copy.name
 
 
 def _no_password() -> str:
@@ -221,6 +229,6 @@ def _no_password() -> str:
 
 
 def _unusable(what: str, error: Exception) -> ValueError:
-    if isinstance(error, ssl.SSLError) and not getattr(error, "reason", None):
+    if isinstance(error, ssl.SSLError) and getattr(error, "reason", None) in (None, "PEM_LIB"):
         return ValueError(f"cannot use {what}: the PEM format is incomplete or invalid")
     return ValueError(f"cannot use {what}: {getattr(error, 'strerror', None) or error}")

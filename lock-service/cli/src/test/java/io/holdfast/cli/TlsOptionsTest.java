@@ -136,9 +136,9 @@ class TlsOptionsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--tls-ca          | ''                              | holds no certificate: it is empty",
-        "--tls-ca          | hunter2                         | it has no '-----BEGIN' line",
-        "--tls-ca          | -----BEGIN CERTIFICATE-----MIIB | has no END line",
+        "--tls-ca          | ''                              | holds no certificate",
+        "--tls-ca          | hunter2                         | no line begins with -----BEGIN",
+        "--tls-ca          | -----BEGIN CERTIFICATE-----/MII | has no END line",
         "--auth-token-file | hunter2/old-hunter2/            | has more than one line",
         "--auth-token-file |                                 | cannot be read: no such file"
       })
@@ -225,7 +225,9 @@ class TlsOptionsTest {
 
   @Test
   void keyWithAPasswordIsExplained() throws IOException {
-    Files.writeString(folder.resolve("locked.key"), "-----BEGIN ENCRYPTED PRIVATE KEY-----\n");
+    Files.writeString(
+        folder.resolve("locked.key"),
+        "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n");
     int exitCode =
         locks(
             file("--tls-ca", "own.pem"),

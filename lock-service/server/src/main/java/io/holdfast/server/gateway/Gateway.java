@@ -185,7 +185,7 @@ public final class Gateway implements AutoCloseable {
     }
   }
 
-  /** Why handshakes will fail with the certificate or the CAs that are in use. */
+  /** Why handshakes will fail with the certificate that is in use. */
   public Optional<String> certificateFlaw() {
     return Optional.ofNullable(secrets).flatMap(PortSecrets::flaw);
   }

@@ -9,12 +9,10 @@ import io.holdfast.server.config.ClientCertificates;
 import io.holdfast.server.config.TlsProvider;
 import io.holdfast.server.gateway.access.GatewayException;
 import io.holdfast.server.gateway.access.GatewaySettings;
-import io.holdfast.server.log.LoggedLines;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -32,13 +30,14 @@ class PemFilesTest {
 
   private final SoftAssertions softly = new SoftAssertions();
 
-  private record Case(String name, String inClient, String inPeer, String warning) {}
+  private record Case(String name, String outcome, String error) {}
 
-  private record Result(String outcome, List<String> messages) {}
+  private record Result(String outcome, String error) {}
 
   @ParameterizedTest
   @EnumSource(names = {"BORINGSSL", "JDK"})
-  void theyMeanWhatTheyMeanToOpenSsl(TlsProvider provider) throws Exception {
+  void theyMeanWhatTheyMeanToOpenSslOrAreRefusedWithTheCause(TlsProvider provider)
+      throws Exception {
     List<Case> cases = generate();
     assertThat(cases).isNotEmpty();
     install("plain");
@@ -54,65 +53,43 @@ class PemFilesTest {
                 provider));
     try (GatewayHarness harness = new GatewayHarness(settings.build())) {
       for (Case it : cases) {
-        expect(
-            "client: " + it.name(),
-            inClient(it.name(), harness.gateway),
-            it.inClient(),
-            it.warning());
+        expect("client", it, inClient(it.name(), harness.gateway));
       }
       for (Case it : cases) {
-        expect("peer: " + it.name(), inPeer(it.name(), harness.gateway), it.inPeer(), it.warning());
+        expect("peer", it, inPeer(it.name(), harness.gateway));
       }
-      inPeer("trust-mail", harness.gateway);
-      softly
-          .assertThat(harness.gateway.certificateFlaw().orElse(""))
-          .contains("every client certificate");
-      inPeer("plain", harness.gateway);
-      softly.assertThat(harness.gateway.certificateFlaw()).isEmpty();
     }
     softly.assertAll();
   }
 
-  private void expect(String name, Result result, String outcome, String warning) {
-    softly.assertThat(result.outcome()).as("%s %s", name, result).isEqualTo(outcome);
-    softly
-        .assertThat(result.messages())
-        .as(name)
-        .hasSize(warning.isEmpty() && !outcome.equals("unusable") ? 0 : 1)
-        .allMatch(message -> message.contains(".pem") && message.contains(warning));
+  private void expect(String side, Case expected, Result result) {
+    String name = side + ": " + expected.name();
+    if (expected.error().isEmpty()) {
+      softly.assertThat(result).as(name).isEqualTo(new Result(expected.outcome(), ""));
+    } else {
+      softly.assertThat(result.error()).as(name).contains(".pem", expected.error());
+    }
   }
 
   private Result inClient(String name, Gateway peer) {
     Path own = folder.resolve(name).resolve("own.pem");
-    List<String> warnings = new ArrayList<>();
     try {
       SSLContext context =
-          TlsFiles.open(own.resolveSibling("ca.pem"), new TlsFiles.Own(own, own), warnings::add)
-              .get();
-      return new Result(connects(context, peer) ? "accepted" : "refused", warnings);
+          TlsFiles.context(own.resolveSibling("ca.pem"), new TlsFiles.Own(own, own));
+      return new Result(connects(context, peer) ? "accepted" : "refused", "");
     } catch (IOException e) {
-      return new Result("unusable", List.of(e.getMessage()));
+      return new Result("unusable", e.getMessage());
     }
   }
 
   private Result inPeer(String name, Gateway peer) throws IOException {
     install(name);
-    List<String> errors = new ArrayList<>();
-    Runnable reload =
-        () -> {
-          try {
-            peer.reloadCertificates();
-          } catch (GatewayException e) {
-            errors.add(e.getMessage());
-          }
-        };
-    List<String> warnings =
-        LoggedLines.during("io.holdfast.gateway", reload).stream()
-            .filter(line -> line.contains(".pem"))
-            .toList();
-    return errors.isEmpty()
-        ? new Result(inClient("plain", peer).outcome(), warnings)
-        : new Result("unusable", errors);
+    try {
+      peer.reloadCertificates();
+    } catch (GatewayException e) {
+      return new Result("unusable", e.getMessage());
+    }
+    return inClient("plain", peer);
   }
 
   private static boolean connects(SSLContext context, Gateway peer) {
@@ -146,7 +123,7 @@ class PemFilesTest {
     return cases
         .lines()
         .map(line -> line.split("\\|", -1))
-        .map(it -> new Case(it[0], it[1], it[2], it[3]))
+        .map(it -> new Case(it[0], it[1], it[2]))
         .toList();
   }
 }

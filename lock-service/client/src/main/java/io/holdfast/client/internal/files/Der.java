@@ -3,15 +3,10 @@ package io.holdfast.client.internal.files;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
-/**
- * An element in the Distinguished Encoding Rules of ASN.1.
- *
- * @param encoded its tag, length and content
- */
-record Der(int tag, byte[] content, byte[] encoded) {
+/** An element in the Distinguished Encoding Rules of ASN.1. */
+record Der(int tag, byte[] content) {
   static final int SEQUENCE = 0x30;
   static final int FIRST_OPTION = 0xA0;
   static final int LONG_LENGTH = 0x80;
@@ -25,23 +20,18 @@ record Der(int tag, byte[] content, byte[] encoded) {
   }
 
   /**
-   * @throws IllegalArgumentException if the bytes are not elements in a row
+   * @throws IllegalArgumentException if the content is not elements in a row
    */
-  static List<Der> all(byte[] bytes) {
+  List<Der> children() {
     List<Der> all = new ArrayList<>();
-    for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) {
+    for (ByteBuffer rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
       all.add(next(rest));
     }
     return all;
   }
 
-  List<Der> children() {
-    return all(content);
-  }
-
   private static Der next(ByteBuffer der) {
     try {
-      int start = der.position();
       int tag = der.get() & 0xFF;
       int length = der.get() & 0xFF;
       if (length >= LONG_LENGTH) {
@@ -54,10 +44,9 @@ record Der(int tag, byte[] content, byte[] encoded) {
           length = (length << 8) | (der.get() & 0xFF);
         }
       }
-      int header = der.position() - start;
-      byte[] encoded = new byte[header + length];
-      der.position(start).get(encoded);
-      return new Der(tag, Arrays.copyOfRange(encoded, header, encoded.length), encoded);
+      byte[] content = new byte[length];
+      der.get(content);
+      return new Der(tag, content);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("it is truncated", e);
     }

@@ -1,43 +1,38 @@
 package io.holdfast.client.internal.files;
 
-import io.holdfast.client.internal.files.Authorities.Purpose;
-import io.holdfast.client.internal.files.PemText.Form;
-import io.holdfast.client.internal.files.PemText.Found;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * The certificates and the private key in a PEM file. Text around the blocks and blocks of other
- * kinds are ignored, so one file may hold both. Errors name the file and never quote it.
+ * The certificates and the private key in a PEM file. As in OpenSSL, a block starts with a line
+ * that begins with {@code -----BEGIN}, and all other text is ignored.
+ *
+ * <p>A block with an unknown label is refused. The JDK would trust an {@code OLD CERTIFICATE}, and
+ * skipping a {@code TRUSTED CERTIFICATE} would lose its rejection of a CA. Errors name the file,
+ * and quote nothing but a label.
  */
 public final class PemFile {
-  private static final int BYTES_MAX = 4 * 1024 * 1024;
-  private static final Predicate<String> CERTIFICATES =
-      Pattern.compile(".*CERTIFICATE|PKCS7").asMatchPredicate();
-  private static final Predicate<String> KEYS = Pattern.compile(".*PRIVATE KEY").asMatchPredicate();
+  public static final int BYTES_MAX = 4 * 1024 * 1024;
+
+  private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 #]+)-----");
+  private static final Pattern CERTIFICATE = Pattern.compile("(X509 )?CERTIFICATE");
+  private static final Pattern KEY = Pattern.compile(".*PRIVATE KEY");
+  private static final Pattern IGNORED =
+      Pattern.compile(".* PARAMETERS|.*PUBLIC KEY|.*CERTIFICATE REQUEST|X509 CRL");
 
   private final Path file;
-  private final byte[] bytes;
-  private final List<Block> blocks = new ArrayList<>();
-  private final List<String> warnings = new ArrayList<>();
-
-  private record Entry(X509Certificate certificate, List<Purpose> purposes) {}
+  private final List<Block> blocks;
 
   /**
    * One block.
@@ -47,7 +42,7 @@ public final class PemFile {
    */
   public record Block(String label, String base64) {
     public byte[] der() {
-      return Base64.getMimeDecoder().decode(base64);
+      return Base64.getDecoder().decode(base64.replaceAll("\\s", ""));
     }
 
     /** The block alone, as PEM. */
@@ -61,139 +56,90 @@ public final class PemFile {
     }
   }
 
-  private PemFile(Path file, byte[] bytes) {
+  private PemFile(Path file, List<Block> blocks) {
     this.file = file;
-    this.bytes = bytes;
+    this.blocks = blocks;
   }
 
-  /**
-   * @throws IOException if the file cannot be read, or a block has no end
-   */
+  /** Reads a file or pipe, and {@linkplain #parse parses} it. */
   public static PemFile read(Path file) throws IOException {
-    PemFile pem;
+    String text;
     try {
-      pem = new PemFile(file, TextFile.bytes(file, BYTES_MAX));
+      text = TextFile.read(file, BYTES_MAX);
     } catch (IOException e) {
-      throw new IOException(file + " cannot be read: " + e.getMessage(), e);
+      throw new IOException(file + " cannot be read as PEM: " + e.getMessage(), e);
     }
-    List<Found> all = PemText.blocks(new String(pem.bytes, TextFile.charsetOf(pem.bytes)));
-    for (Found found : all) {
-      pem.add(found, all);
-    }
-    return pem;
-  }
-
-  /** As {@link #read(Path)}, and reports each block that is ignored, or that OpenSSL may ignore. */
-  public static PemFile read(Path file, Consumer<String> warn) throws IOException {
-    PemFile pem = read(file);
-    pem.warnings.forEach(warning -> warn.accept(file + ": " + warning));
-    return pem;
-  }
-
-  private void add(Found found, List<Found> all) throws IOException {
-    String label = found.block().label();
-    String which = "the " + label + " in line " + found.line();
-    Predicate<String> kind = KEYS.test(label) ? KEYS : CERTIFICATES;
-    if (found.form() == Form.COMMENTED) {
-      warnings.add(which + " is commented out, and is ignored");
-      return;
-    }
-    if (found.form() == Form.DOUBTFUL && kind.test(label)) {
-      which += " follows other text or has an unknown label";
-      if (all.stream().anyMatch(it -> it.form() == Form.PLAIN && kind.test(it.block().label()))) {
-        warnings.add(which + ", and is ignored");
-        return;
-      }
-      warnings.add(which + ", but is used");
-    }
-    // The content of an encrypted key is of no use.
-    if (!found.isComplete() && !label.equals("ENCRYPTED PRIVATE KEY")) {
-      throw new IOException(file + " is incomplete: a " + label + " has no END line");
-    }
-    blocks.add(found.block());
+    return parse(file, text);
   }
 
   /**
-   * All certificates, in order. A file in DER is read too.
+   * Splits the text of a file into blocks.
+   *
+   * @throws IOException if a block is incomplete or has an unknown label
+   */
+  public static PemFile parse(Path file, String text) throws IOException {
+    // Files that were concatenated may each have a byte order mark.
+    List<String> lines = List.of(text.replaceAll("(?md)^(-----END .*\n)\uFEFF", "$1").split("\n"));
+    List<Block> blocks = new ArrayList<>();
+    for (int at = 0; at < lines.size(); at++) {
+      if (lines.get(at).startsWith("-----BEGIN ")) {
+        blocks.add(block(file + ", line " + (at + 1), lines.subList(at, lines.size())));
+      }
+    }
+    return new PemFile(file, blocks);
+  }
+
+  private static Block block(String place, List<String> lines) throws IOException {
+    Matcher begin = BEGIN.matcher(lines.get(0).stripTrailing());
+    if (!begin.matches()) {
+      throw new IOException(place + ": the block is damaged; BEGIN needs a line of its own");
+    }
+    String label = begin.group(1);
+    if (!is(CERTIFICATE, label) && !is(KEY, label) && !is(IGNORED, label)) {
+      throw new IOException(
+          place + ": the label " + label + " is not supported; convert the block or remove it");
+    }
+    List<String> body = lines.stream().skip(1).takeWhile(it -> !it.startsWith("-----")).toList();
+    int end = 1 + body.size();
+    if (end == lines.size() || !lines.get(end).strip().equals("-----END " + label + "-----")) {
+      throw new IOException(place + ": the " + label + " is damaged; it has no END line");
+    }
+    if (is(CERTIFICATE, label) && body.stream().anyMatch(String::isBlank)) { // OpenSSL refuses it.
+      throw new IOException(place + ": the " + label + " is damaged; it has an empty line");
+    }
+    return new Block(label, String.join("\n", body));
+  }
+
+  private static boolean is(Pattern kind, String label) {
+    return kind.matcher(label).matches();
+  }
+
+  Path path() {
+    return file;
+  }
+
+  /**
+   * All certificates, in order.
    *
    * @throws IOException if there is none, or one is damaged
    */
   public List<Certificate> certificates() throws IOException {
-    return entries().stream()
-        .map(Entry::certificate)
-        .collect(Collectors.toCollection(ArrayList::new));
-  }
-
-  /**
-   * The certificates as CAs. Of a repeated one, the first settings apply, as in OpenSSL.
-   *
-   * @throws IOException if none is trusted for this purpose, or one is damaged
-   */
-  public Authorities authorities(Purpose purpose) throws IOException {
-    Authorities found = authoritiesEvenIfAllRejected(purpose);
-    if (found.trusted().isEmpty()) {
-      throw new IOException(
-          file
-              + " holds no certificate whose trust settings allow TLS "
-              + purpose.name().toLowerCase(Locale.ROOT));
-    }
-    return found;
-  }
-
-  /**
-   * As {@link #authorities}, but the result may trust nobody.
-   *
-   * @throws IOException if there is no certificate, or one is damaged
-   */
-  public Authorities authoritiesEvenIfAllRejected(Purpose purpose) throws IOException {
-    List<X509Certificate> trusted = new ArrayList<>();
-    List<X509Certificate> rejected = new ArrayList<>();
-    Set<X509Certificate> seen = new HashSet<>();
-    for (Entry entry : entries()) {
-      if (seen.add(entry.certificate())) {
-        (entry.purposes().contains(purpose) ? trusted : rejected).add(entry.certificate());
-      }
-    }
-    return new Authorities(trusted, rejected);
-  }
-
-  private List<Entry> entries() throws IOException {
-    List<Entry> found = new ArrayList<>();
+    List<Certificate> found = new ArrayList<>();
     try {
+      CertificateFactory factory = CertificateFactory.getInstance("X.509");
       for (Block block : blocks) {
-        if (block.label().equals("TRUSTED CERTIFICATE")) {
-          byte[] der = block.der();
-          found.addAll(parse(Der.first(der).encoded(), Der.all(der).stream().skip(1).toList()));
-        } else if (CERTIFICATES.test(block.label())) {
-          found.addAll(parse(block.der(), List.of()));
+        if (is(CERTIFICATE, block.label())) {
+          byte[] pem = block.pem().getBytes(UTF_8);
+          found.add(factory.generateCertificate(new ByteArrayInputStream(pem)));
         }
       }
-      if (blocks.isEmpty() && warnings.isEmpty() && bytes.length > 0 && bytes[0] == Der.SEQUENCE) {
-        found.addAll(parse(bytes, List.of()));
-      }
-    } catch (CertificateException | IllegalArgumentException e) {
-      throw new IOException(
-          blocks.isEmpty()
-              ? file + " is not PEM; convert a PKCS #12 store with 'openssl pkcs12'"
-              : file + ": certificate " + (found.size() + 1) + " is damaged",
-          e);
+    } catch (CertificateException e) {
+      throw new IOException(file + ": certificate " + (found.size() + 1) + " is damaged", e);
     }
     if (found.isEmpty()) {
       throw missing("certificate");
     }
     return found;
-  }
-
-  private static List<Entry> parse(byte[] der, List<Der> settings) throws CertificateException {
-    List<Purpose> purposes =
-        Stream.of(Purpose.values())
-            .filter(it -> settings.stream().allMatch(it::isAllowedBy))
-            .toList();
-    return CertificateFactory.getInstance("X.509")
-        .generateCertificates(new ByteArrayInputStream(der))
-        .stream()
-        .map(certificate -> new Entry((X509Certificate) certificate, purposes))
-        .toList();
   }
 
   /**
@@ -204,7 +150,7 @@ public final class PemFile {
   public Block privateKey() throws IOException {
     Block key =
         blocks.stream()
-            .filter(block -> KEYS.test(block.label()))
+            .filter(block -> is(KEY, block.label()))
             .findFirst()
             .orElseThrow(() -> missing("private key"));
     if (key.label().startsWith("ENCRYPTED") || key.base64().contains("Proc-Type:")) {
@@ -228,11 +174,7 @@ public final class PemFile {
   }
 
   private IOException missing(String what) {
-    String instead = blocks.isEmpty() ? "it has no '-----BEGIN' line" : "it has only " + blocks;
-    if (!warnings.isEmpty()) {
-      instead = String.join("; ", warnings);
-    }
-    return new IOException(
-        file + " holds no " + what + ": " + (bytes.length == 0 ? "it is empty" : instead));
+    String instead = blocks.isEmpty() ? "no line begins with -----BEGIN" : "it has only " + blocks;
+    return new IOException(file + " holds no " + what + ": " + instead);
   }
 }

@@ -72,7 +72,7 @@ public final class TextFile {
   }
 
   /** The encoding that the byte order mark names; UTF-8 without one. */
-  public static Charset charsetOf(byte[] bytes) {
+  private static Charset charsetOf(byte[] bytes) {
     int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
     return mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
   }

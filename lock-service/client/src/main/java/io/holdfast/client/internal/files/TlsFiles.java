@@ -1,7 +1,6 @@
 package io.holdfast.client.internal.files;
 
 import java.io.IOException;
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -12,13 +11,12 @@ import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,18 +38,15 @@ public final class TlsFiles implements Reread.Source<SSLContext> {
   public record Own(Path certificate, Path key) {}
 
   private record Content(
-      Authorities authorities, List<Certificate> chain, @Nullable PrivateKey key) {}
+      List<Certificate> authorities, List<Certificate> chain, @Nullable PrivateKey key) {}
 
   private record Loaded(Content content, SSLContext context, boolean keyMatches) {}
 
   private final Path authorities;
   private final @Nullable Own own;
-  private final Consumer<String> warn;
-  private Set<String> warned = Set.of();
   private @Nullable Loaded loaded;
 
-  private TlsFiles(Path authorities, @Nullable Own own, Consumer<String> warn) {
-    this.warn = warn;
+  private TlsFiles(Path authorities, @Nullable Own own) {
     this.authorities = authorities;
     this.own = own;
   }
@@ -60,24 +55,36 @@ public final class TlsFiles implements Reread.Source<SSLContext> {
    * Reads the files for the first time.
    *
    * @param authorities the certificates to trust
-   * @param warn receives the blocks that are ignored, and the failures of later reads
+   * @param warn receives the failures of later reads
    */
   public static Reread<SSLContext> open(Path authorities, @Nullable Own own, Consumer<String> warn)
       throws IOException {
-    return new Reread<>(new TlsFiles(authorities, own, warn), warn);
+    return new Reread<>(new TlsFiles(authorities, own), warn);
   }
 
   /** Reads the files once. */
   public static SSLContext context(Path authorities, @Nullable Own own) throws IOException {
-    System.Logger log = System.getLogger("io.holdfast.client");
-    return new TlsFiles(authorities, own, warning -> log.log(Level.WARNING, warning)).read();
+    return new TlsFiles(authorities, own).read();
   }
 
-  /** Reads a certificate chain and its key once, without checking that they match. */
-  public static KeyManagerFactory keys(Own own, Consumer<String> warn)
+  /** A certificate chain and its key, without checking that they match. */
+  public static KeyManagerFactory keys(PemFile chain, PemFile key)
       throws IOException, GeneralSecurityException {
-    return keysOf(
-        PemFile.read(own.certificate(), warn).certificates(), privateKey(own.key(), warn));
+    return keysOf(chain.certificates(), privateKey(key));
+  }
+
+  /** Verifies chains against these CAs. */
+  public static TrustManager trusting(List<Certificate> authorities)
+      throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    for (Certificate certificate : authorities) {
+      store.setCertificateEntry("ca-" + store.size(), certificate);
+    }
+    TrustManagerFactory factory =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    factory.init(store);
+    return factory.getTrustManagers()[0];
   }
 
   @Override
@@ -88,16 +95,11 @@ public final class TlsFiles implements Reread.Source<SSLContext> {
   @Override
   public SSLContext read() throws IOException {
     try {
-      Set<String> warnings = new LinkedHashSet<>();
       Content content =
           new Content(
-              PemFile.read(authorities, warnings::add).authorities(Authorities.Purpose.SERVERS),
-              own == null
-                  ? List.of()
-                  : PemFile.read(own.certificate(), warnings::add).certificates(),
-              own == null ? null : privateKey(own.key(), warnings::add));
-      warnings.stream().filter(warning -> !warned.contains(warning)).forEach(warn);
-      warned = warnings;
+              PemFile.read(authorities).certificates(),
+              own == null ? List.of() : PemFile.read(own.certificate()).certificates(),
+              own == null ? null : privateKey(PemFile.read(own.key())));
       if (loaded == null || !loaded.content().equals(content)) {
         loaded = new Loaded(content, contextOf(content), keyMatches(content));
       }
@@ -145,7 +147,7 @@ public final class TlsFiles implements Reread.Source<SSLContext> {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(
         key == null ? null : keysOf(content.chain(), key).getKeyManagers(),
-        new TrustManager[] {content.authorities().trustManager()},
+        new TrustManager[] {trusting(content.authorities())},
         null);
     return context;
   }
@@ -172,14 +174,13 @@ public final class TlsFiles implements Reread.Source<SSLContext> {
     return store;
   }
 
-  private static PrivateKey privateKey(Path file, Consumer<String> warn)
-      throws IOException, GeneralSecurityException {
+  private static PrivateKey privateKey(PemFile file) throws IOException, GeneralSecurityException {
     PKCS8EncodedKeySpec key;
     try {
-      key = new PKCS8EncodedKeySpec(Pkcs8.of(PemFile.read(file, warn).privateKey()));
+      key = new PKCS8EncodedKeySpec(Pkcs8.of(file.privateKey()));
     } catch (IllegalArgumentException e) {
       throw new IOException(
-          file + " holds no key in PKCS #8, PKCS #1 or SEC 1: " + e.getMessage(), e);
+          file.path() + " holds no key in PKCS #8, PKCS #1 or SEC 1: " + e.getMessage(), e);
     }
     for (String algorithm : KEY_ALGORITHMS) {
       try {
@@ -189,6 +190,6 @@ public final class TlsFiles implements Reread.Source<SSLContext> {
       }
     }
     throw new IOException(
-        file + " contains a key that is corrupt or is not one of " + KEY_ALGORITHMS);
+        file.path() + " contains a key that is corrupt or is not one of " + KEY_ALGORITHMS);
   }
 }

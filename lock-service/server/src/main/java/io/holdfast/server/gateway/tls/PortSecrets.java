@@ -1,6 +1,5 @@
 package io.holdfast.server.gateway.tls;
 
-import io.holdfast.client.internal.files.Authorities;
 import io.holdfast.client.internal.files.PemFile;
 import io.holdfast.client.internal.files.TlsFiles;
 import io.holdfast.server.gateway.access.GatewayException;
@@ -10,11 +9,8 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
@@ -28,22 +24,12 @@ public record PortSecrets(Key key, Optional<Trust> trust) {
 
   public record Key(List<Certificate> chain, KeyManagerFactory managers) {}
 
-  record Trust(Authorities authorities, TrustManager manager) {
-    Optional<String> flaw() {
-      return authorities.trusted().isEmpty()
-          ? Optional.of(
-              "every client certificate will be refused: tls.client-ca-file holds no certificate"
-                  + " whose trust settings allow TLS clients")
-          : Optional.empty();
-    }
-  }
+  record Trust(List<Certificate> authorities, TrustManager manager) {}
 
   public static PortSecrets read(GatewaySettings.Tls tls) throws GatewayException {
-    Set<String> warnings = new LinkedHashSet<>(); // One file may serve several keys.
     try {
-      Key key = readKey(tls, warnings::add);
-      Optional<Trust> trust = readTrust(tls, warnings::add);
-      warnings.forEach(LOG::warn);
+      Key key = readKey(tls);
+      Optional<Trust> trust = readTrust(tls);
       return new PortSecrets(forProvider(tls, key), trust);
     } catch (IOException | GeneralSecurityException e) {
       throw new GatewayException("cannot load the files of tls.*: " + e.getMessage(), e);
@@ -56,10 +42,9 @@ public record PortSecrets(Key key, Optional<Trust> trust) {
    * @param refusals gets the reasons
    */
   public PortSecrets renewed(GatewaySettings.Tls tls, List<String> refusals) {
-    Set<String> warnings = new LinkedHashSet<>();
     Key nextKey = key;
     try {
-      Key read = readKey(tls, warnings::add);
+      Key read = readKey(tls);
       Optional<String> flaw = flawOf(read);
       if (flaw.isPresent() && flawOf(key).isEmpty()) {
         refusals.add(tls.certificateFile() + " cannot be used: " + flaw.get());
@@ -71,24 +56,19 @@ public record PortSecrets(Key key, Optional<Trust> trust) {
     }
     Optional<Trust> nextTrust = trust;
     try {
-      Optional<Trust> read = readTrust(tls, warnings::add);
+      Optional<Trust> read = readTrust(tls);
       if (!read.map(Trust::authorities).equals(trust.map(Trust::authorities))) {
         nextTrust = read;
       }
     } catch (IOException | GeneralSecurityException e) {
       refusals.add(String.valueOf(e.getMessage()));
     }
-    if (refusals.isEmpty()) { // Otherwise each retry would repeat them.
-      warnings.forEach(LOG::warn);
-    }
     return new PortSecrets(nextKey, nextTrust);
   }
 
   /** Why handshakes will fail now. */
   public Optional<String> flaw() {
-    return flawOf(key)
-        .map(why -> "clients will refuse the client port: " + why)
-        .or(() -> trust.flatMap(Trust::flaw));
+    return flawOf(key).map(why -> "clients will refuse the client port: " + why);
   }
 
   public long expirySeconds() {
@@ -103,22 +83,19 @@ public record PortSecrets(Key key, Optional<Trust> trust) {
         .flatMap(first -> CertificateExpiry.outOfDate((X509Certificate) first));
   }
 
-  private static Key readKey(GatewaySettings.Tls tls, Consumer<String> warn)
-      throws IOException, GeneralSecurityException {
+  private static Key readKey(GatewaySettings.Tls tls) throws IOException, GeneralSecurityException {
     KeyManagerFactory keys =
-        TlsFiles.keys(new TlsFiles.Own(tls.certificateFile(), tls.keyFile()), warn);
+        TlsFiles.keys(PemFile.read(tls.certificateFile()), PemFile.read(tls.keyFile()));
     return new Key(KeyPairCheck.require(keys), keys);
   }
 
-  private static Optional<Trust> readTrust(GatewaySettings.Tls tls, Consumer<String> warn)
+  private static Optional<Trust> readTrust(GatewaySettings.Tls tls)
       throws IOException, GeneralSecurityException {
     if (tls.clientCaFile().isEmpty()) {
       return Optional.empty();
     }
-    Authorities authorities =
-        PemFile.read(tls.clientCaFile().get(), warn)
-            .authoritiesEvenIfAllRejected(Authorities.Purpose.CLIENTS);
-    return Optional.of(new Trust(authorities, authorities.trustManager()));
+    List<Certificate> authorities = PemFile.read(tls.clientCaFile().get()).certificates();
+    return Optional.of(new Trust(authorities, TlsFiles.trusting(authorities)));
   }
 
   /** The provider is chosen with each key, because a reload may bring one of another type. */
