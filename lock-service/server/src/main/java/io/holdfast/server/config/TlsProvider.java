@@ -5,7 +5,7 @@ public enum TlsProvider {
   /** Like {@link #BORINGSSL}, unless client certificates or the JDK's TLS are configured. */
   AUTO,
 
-  /** BoringSSL wherever it loads and can use the key; the JDK for a ClientHello that it refuses. */
+  /** BoringSSL wherever it loads and can use the key. */
   BORINGSSL,
 
   JDK

@@ -1,6 +1,7 @@
 package io.holdfast.server.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import ch.qos.logback.classic.Level;
@@ -15,7 +16,9 @@ import io.holdfast.server.gateway.access.GatewaySettings;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -30,13 +33,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** Which provider serves the client port, and that both serve and refuse the same clients. */
+/** Which provider serves the client port, and which clients each serves and refuses. */
 @Tag("slow")
 class TlsProvidersTest {
   private static final String P256 = "ec -pkeyopt ec_paramgen_curve:P-256";
   private static final List<String> VERSIONS = List.of("TLSv1.2", "TLSv1.3");
+
+  /** A ClientHello of several records, too long for one read of the socket. */
+  private static final String LARGE_HELLO =
+      " -max_send_frag 512 -alpn " + "unknown,".repeat(600) + "h2";
 
   @TempDir private Path folder;
 
@@ -77,13 +85,16 @@ class TlsProvidersTest {
   }
 
   @Test
-  void aReloadChoosesTheProviderForTheNewKey() throws Exception {
+  void aReloadKeepsBoringSslAndRefusesAKeyThatItCannotUse() throws Exception {
     selfSigned("server", P256);
     try (GatewayHarness harness = open(TlsProvider.AUTO, ClientCertificates.NONE);
         RawStream before = RawStream.upgrade(connect(harness, null)).hello()) {
+      Path former = Files.copy(folder.resolve("server.pem"), folder.resolve("former.pem"));
       selfSigned("server", "ed25519");
-      harness.gateway.reloadCertificates();
-      assertServedBy(harness, "JDK");
+      assertThatThrownBy(harness.gateway::reloadCertificates)
+          .hasMessageContainingAll("server.key", "BoringSSL", "restart");
+      Files.copy(former, folder.resolve("server.pem"), StandardCopyOption.REPLACE_EXISTING);
+      assertServedBy(harness, "BoringSSL");
       selfSigned("server", "rsa:2048");
       harness.gateway.reloadCertificates();
       assertServedBy(harness, "BoringSSL");
@@ -105,8 +116,7 @@ class TlsProvidersTest {
     issue("forged", "forged-ca", 1, "clientAuth");
     for (var wanted : List.of(ClientCertificates.OPTIONAL, ClientCertificates.REQUIRED)) {
       try (GatewayHarness harness = open(provider, wanted)) {
-        String onlyOfJdk = "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384";
-        var clients = List.of(only("TLSv1.2"), only("TLSv1.3"), offering(onlyOfJdk));
+        var clients = List.of(only("TLSv1.2"), only("TLSv1.3"));
         for (Consumer<SSLSocket> client : clients) {
           assertThat(isServed(harness, "valid", client)).isTrue();
           assertThat(isServed(harness, null, client))
@@ -121,11 +131,40 @@ class TlsProvidersTest {
     }
   }
 
+  @Test
+  void aReloadKeepsTheJdksProvider() throws Exception {
+    selfSigned("server", "ed25519");
+    try (GatewayHarness harness = open(TlsProvider.AUTO, ClientCertificates.NONE)) {
+      selfSigned("server", P256);
+      harness.gateway.reloadCertificates();
+      assertServedBy(harness, "JDK");
+    }
+  }
+
   @ParameterizedTest
-  @EnumSource(names = {"AUTO", "JDK"})
-  void clientsThatOfferNothingOfBoringSslAreServed(TlsProvider provider) throws Exception {
+  @ValueSource(strings = {"-tls1_3 -groups X448", "-tls1_2 -cipher ECDHE-RSA-AES256-SHA384"})
+  void clientsThatOfferNothingOfBoringSslAreRefusedWithOneLogLine(String offer) throws Exception {
     selfSigned("server", "rsa:2048");
-    try (GatewayHarness harness = open(provider, ClientCertificates.NONE)) {
+    try (GatewayHarness harness = open(TlsProvider.AUTO, ClientCertificates.NONE)) {
+      String client = "s_client -connect 127.0.0.1:" + harness.gateway.port();
+      assertThat(openssl(client + " " + offer)).isNotZero();
+      assertThat(openssl(client + " " + offer)).isNotZero();
+      assertThat(openssl(client + LARGE_HELLO)).isZero();
+    }
+    assertThat(adviceLines()).singleElement().asString().contains("127.0.0.1");
+  }
+
+  private List<String> adviceLines() {
+    return log.list.stream()
+        .map(ILoggingEvent::getFormattedMessage)
+        .filter(line -> line.contains("tls.provider = jdk"))
+        .toList();
+  }
+
+  @Test
+  void theJdkServesClientsThatOfferNothingOfBoringSsl() throws Exception {
+    selfSigned("server", "rsa:2048");
+    try (GatewayHarness harness = open(TlsProvider.JDK, ClientCertificates.NONE)) {
       for (String suites :
           List.of(
               "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256",
@@ -136,10 +175,8 @@ class TlsProvidersTest {
       }
       String client = "s_client -connect 127.0.0.1:" + harness.gateway.port();
       assertThat(openssl(client + " -tls1_3 -groups X448")).isZero();
-      // A ClientHello of several records, too long for one read of the socket.
-      String large = " -max_send_frag 512 -alpn " + "unknown,".repeat(600) + "h2";
-      assertThat(openssl(client + large + " -groups X448")).isZero();
-      assertThat(openssl(client + large)).isZero();
+      assertThat(openssl(client + LARGE_HELLO + " -groups X448")).isZero();
+      assertThat(openssl(client + LARGE_HELLO)).isZero();
 
       SSLParameters parameters =
           new SSLParameters(new String[] {"TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256"});
@@ -185,6 +222,19 @@ class TlsProvidersTest {
       }
       Waits.await("no connection").until(() -> harness.gateway.metrics().connections() == 0);
     }
+  }
+
+  /** The container's health check sends this, and must not fill the log. */
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void aTruncatedClientHelloGetsAnAlertAndNoAdvice(TlsProvider provider) throws Exception {
+    selfSigned("server", P256);
+    try (GatewayHarness harness = open(provider, ClientCertificates.NONE);
+        Socket socket = harness.socket()) {
+      socket.getOutputStream().write(new byte[] {22, 3, 3, 0, 6, 1, 0, 0, 2, 3, 3});
+      assertThat(socket.getInputStream().readAllBytes()).startsWith(21);
+    }
+    assertThat(adviceLines()).isEmpty();
   }
 
   /** Only the JDK's provider refuses a client that offers no known application protocol. */

@@ -112,7 +112,7 @@ final class BoringSsl {
   }
 
   /** BoringSSL examines a key only in a handshake, so this runs one in memory. */
-  private static boolean completesHandshake(KeyManagerFactory keys) {
+  static boolean completesHandshake(KeyManagerFactory keys) {
     SSLEngine client = null;
     SSLEngine server = null;
     try {

@@ -1,6 +1,7 @@
 package io.holdfast.server.gateway.tls;
 
 import io.holdfast.server.gateway.connection.Handshakes;
+import io.holdfast.server.log.RepeatedEvent;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
@@ -17,7 +18,6 @@ import io.vertx.core.spi.tls.SslContextFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -31,14 +31,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HandshakeEngine extends JdkSSLEngineOptions {
   private final Handshakes handshakes;
+  private final RepeatedEvent refusals;
 
   public HandshakeEngine(Handshakes handshakes) {
+    this(handshakes, new RepeatedEvent());
+  }
+
+  private HandshakeEngine(Handshakes handshakes, RepeatedEvent refusals) {
+    this.refusals = refusals;
     this.handshakes = handshakes;
   }
 
   @Override
   public JdkSSLEngineOptions copy() {
-    return new HandshakeEngine(handshakes);
+    return new HandshakeEngine(handshakes, refusals);
   }
 
   @Override
@@ -83,9 +89,8 @@ public final class HandshakeEngine extends JdkSSLEngineOptions {
 
     @Override
     public SslContext create() throws SSLException {
-      SslContext jdk = super.create();
       if (keys == null || !BoringSsl.hasAdopted(keys)) {
-        return new Context(jdk, jdk);
+        return new Context(super.create());
       }
       SslContextBuilder builder =
           BoringSsl.server(keys).trustManager(trust).clientAuth(Objects.requireNonNull(clientAuth));
@@ -100,16 +105,13 @@ public final class HandshakeEngine extends JdkSSLEngineOptions {
       SslContext context = builder.build();
       // Netty's cache would keep thousands of sessions of clients that never return.
       ((OpenSslSessionContext) context.sessionContext()).setSessionCacheEnabled(false);
-      return new Context(context, jdk);
+      return new Context(context);
     }
   }
 
   private final class Context extends DelegatingSslContext {
-    private final SslContext jdk;
-
-    Context(SslContext provider, SslContext jdk) {
+    Context(SslContext provider) {
       super(provider);
-      this.jdk = jdk;
     }
 
     @Override
@@ -117,23 +119,18 @@ public final class HandshakeEngine extends JdkSSLEngineOptions {
 
     @Override
     protected SslHandler newHandler(ByteBufAllocator buffers, boolean startTls, Executor unused) {
-      return handler(newEngine(buffers), () -> jdk.newEngine(buffers), startTls);
+      return handler(newEngine(buffers), startTls);
     }
 
     @Override
     protected SslHandler newHandler(
         ByteBufAllocator buffers, String host, int port, boolean startTls, Executor unused) {
-      return handler(
-          newEngine(buffers, host, port), () -> jdk.newEngine(buffers, host, port), startTls);
+      return handler(newEngine(buffers, host, port), startTls);
     }
 
-    private SslHandler handler(SSLEngine engine, Supplier<SSLEngine> fallback, boolean startTls) {
+    private SslHandler handler(SSLEngine engine, boolean startTls) {
       return engine instanceof ReferenceCountedOpenSslEngine
-          ? new NativeHandshakeHandler(
-              engine,
-              startTls,
-              handshakes,
-              () -> new HandshakeHandler(fallback.get(), startTls, handshakes))
+          ? new NativeHandshakeHandler(engine, startTls, handshakes, refusals)
           : new HandshakeHandler(engine, startTls, handshakes);
     }
   }

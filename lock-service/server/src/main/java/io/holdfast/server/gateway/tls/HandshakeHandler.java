@@ -48,16 +48,11 @@ class HandshakeHandler extends SslHandler {
     tasks.execute(task);
   }
 
-  /** Until the handshake times out. */
-  final long leftNanos() {
-    return deadlineNanos + tasks.queuedNanos() - System.nanoTime();
-  }
-
   private void closeIfOverdue(ClientSocket socket) {
     if (handshakeFuture().isDone()) {
       return;
     }
-    long leftNanos = leftNanos();
+    long leftNanos = deadlineNanos + tasks.queuedNanos() - System.nanoTime();
     if (leftNanos <= 0) {
       socket.cutOff();
       return;

@@ -7,6 +7,7 @@ import io.holdfast.server.gateway.access.GatewaySettings;
 import io.holdfast.server.security.CertificateExpiry;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.KeyException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -30,7 +31,7 @@ public record PortSecrets(Key key, Optional<Trust> trust) {
     try {
       Key key = readKey(tls);
       Optional<Trust> trust = readTrust(tls);
-      return new PortSecrets(forProvider(tls, key), trust);
+      return new PortSecrets(chooseProvider(tls, key), trust);
     } catch (IOException | GeneralSecurityException e) {
       throw new GatewayException("cannot load the files of tls.*: " + e.getMessage(), e);
     }
@@ -49,7 +50,7 @@ public record PortSecrets(Key key, Optional<Trust> trust) {
       if (flaw.isPresent() && flawOf(key).isEmpty()) {
         refusals.add(tls.certificateFile() + " cannot be used: " + flaw.get());
       } else if (!read.chain().equals(key.chain())) {
-        nextKey = forProvider(tls, read);
+        nextKey = forProviderInUse(tls, read);
       }
     } catch (IOException | GeneralSecurityException e) {
       refusals.add(String.valueOf(e.getMessage()));
@@ -98,12 +99,25 @@ public record PortSecrets(Key key, Optional<Trust> trust) {
     return Optional.of(new Trust(authorities, TlsFiles.trusting(authorities)));
   }
 
-  /** The provider is chosen with each key, because a reload may bring one of another type. */
-  private static Key forProvider(GatewaySettings.Tls tls, Key key) throws GeneralSecurityException {
+  private static Key chooseProvider(GatewaySettings.Tls tls, Key key)
+      throws GeneralSecurityException {
     Optional<String> obstacle = BoringSsl.obstacle(tls, key.managers());
     LOG.info(
         "TLS provider of the client port: {}",
         obstacle.map(why -> "JDK (" + why + ")").orElse("BoringSSL"));
     return obstacle.isPresent() ? key : new Key(key.chain(), BoringSsl.adopt(key.managers()));
+  }
+
+  /** The provider that was chosen at the start stays, because clients depend on its algorithms. */
+  private Key forProviderInUse(GatewaySettings.Tls tls, Key next) throws GeneralSecurityException {
+    if (!BoringSsl.hasAdopted(key.managers())) {
+      return next;
+    }
+    if (!BoringSsl.completesHandshake(next.managers())) {
+      throw new KeyException(
+          tls.keyFile()
+              + " cannot be used by BoringSSL; restart the peer, which then chooses the JDK's provider");
+    }
+    return new Key(next.chain(), BoringSsl.adopt(next.managers()));
   }
 }
