@@ -365,8 +365,6 @@ public final class HttpApi {
           try {
             HttpURLConnection request = request(endpoint, "GET", path, EVENTS_SILENCE_MAX);
             request.setRequestProperty("accept", "text/event-stream");
-            // A peer that is cut off does not end the streams of the JDK's default user agent.
-            request.setRequestProperty("user-agent", "holdfast");
             lastEventId.ifPresent(id -> request.setRequestProperty("last-event-id", id));
             InputStream events = body(request);
             streaming = endpoint;
@@ -426,7 +424,7 @@ public final class HttpApi {
       tls.ifPresent(current -> secured.setSSLSocketFactory(socketsOf(current.get())));
     }
     request.setRequestMethod(method);
-    request.setRequestProperty("accept", "application/json; countdown=true, */*");
+    request.setRequestProperty("accept", "application/json, */*");
     request.setInstanceFollowRedirects(false);
     request.setConnectTimeout(millis(shorter(CONNECT_TIMEOUT, longest)));
     request.setReadTimeout(millis(longest));

@@ -77,14 +77,12 @@ class HttpRoutesTest {
   }
 
   @Test
-  void readsOfLocksCountDownOnlyOnRequest() throws Exception {
+  void readsOfLocksCountDownWithAnyAcceptHeader() throws Exception {
     for (String path : List.of("/v1/locks/a", "/v1/locks")) {
       var asking = harness.request(path).header("Accept", "application/json; countdown=true");
 
       assertThat(harness.send(asking.build()).body()).contains("\"keptMillisLeft\":900");
-      assertThat(harness.get(path).body())
-          .contains("\"kept\":true")
-          .doesNotContain("keptMillisLeft");
+      assertThat(harness.get(path).body()).contains("\"keptMillisLeft\":900");
     }
   }
 

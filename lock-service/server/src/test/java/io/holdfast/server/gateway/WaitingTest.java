@@ -114,18 +114,12 @@ class WaitingTest {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "Java/17.0.9, text/event-stream, false",
-    "Java/17.0.9, */*, true",
-    "holdfast, text/event-stream, true"
-  })
-  void everyWatchResumesButThatOfAnEarlierCommand(String agent, String accept, boolean resumes)
-      throws Exception {
+  @Test
+  void aWatchResumesWhateverItsUserAgent() throws Exception {
     try (GatewayHarness harness = new GatewayHarness(settings.build());
         Socket socket = harness.socket()) {
-      watch(socket, "/v1/watch?lock=a", "User-Agent: " + agent + "\r\nAccept: " + accept + "\r\n");
-      assertThat(harness.peer.takeAsked().channel().canResume()).isEqualTo(resumes);
+      watch(socket, "/v1/watch?lock=a", "User-Agent: Java/17.0.9\r\nAccept: text/event-stream\r\n");
+      assertThat(harness.peer.takeAsked().channel().canResume()).isTrue();
     }
   }
 

@@ -308,21 +308,7 @@ public final class HttpHandler {
         : request.with(request.waiter(), header);
   }
 
-  /**
-   * The {@code holdfast watch} of earlier releases sends the JDK's default user agent. It would
-   * return to the same peer, and count the end and the next opening as two events.
-   */
-  private static boolean isEarlierWatchCommand(HttpCall call) {
-    String agent = call.header("user-agent");
-    return agent != null
-        && agent.startsWith("Java/")
-        && "text/event-stream".equals(call.header("accept"));
-  }
-
   private static void watch(HttpCall call, Request.Watch watch) {
-    if (isEarlierWatchCommand(call)) {
-      call.cannotResume();
-    }
     String last = call.header(Parameters.LAST_EVENT_ID);
     if (last == null || last.isEmpty()) {
       call.ask(watch, new EventStream(EventStream.Position.before(watch.from())));
