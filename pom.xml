@@ -619,37 +619,6 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
-          <executions>
-            <!-- The checker and the harness carry their own copy: class paths written by hand do not name holdfast-pages. -->
-            <execution>
-              <id>own-pages</id>
-              <goals>
-                <goal>shade</goal>
-              </goals>
-              <configuration>
-                <createDependencyReducedPom>false</createDependencyReducedPom>
-                <artifactSet>
-                  <includes>
-                    <include>io.holdfast:holdfast-pages</include>
-                  </includes>
-                </artifactSet>
-                <filters>
-                  <filter>
-                    <artifact>io.holdfast:holdfast-pages</artifact>
-                    <includes>
-                      <include>io/holdfast/pages/**</include>
-                    </includes>
-                  </filter>
-                </filters>
-                <relocations>
-                  <relocation>
-                    <pattern>io.holdfast.pages</pattern>
-                    <shadedPattern>${module.name}.pages</shadedPattern>
-                  </relocation>
-                </relocations>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -48,18 +48,6 @@
           </compilerArgs>
         </configuration>
       </plugin>
-      <!-- A jar of an earlier build is already shaded. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <forceCreation>true</forceCreation>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
-      </plugin>
       <!-- target/lib is a class path and is shipped: no jar of an earlier build may stay in it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -45,19 +45,5 @@
         <targetPath>io/holdfast/chaos/containers</targetPath>
       </resource>
     </resources>
-    <plugins>
-      <!-- A jar of an earlier build is already shaded. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <forceCreation>true</forceCreation>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
-      </plugin>
-    </plugins>
   </build>
 </project>

@@ -125,10 +125,6 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <id>own-pages</id>
-            <phase>none</phase>
-          </execution>
-          <execution>
             <goals>
               <goal>shade</goal>
             </goals>
