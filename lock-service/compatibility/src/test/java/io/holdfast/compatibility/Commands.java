@@ -84,10 +84,7 @@ final class Commands {
     Method run = type.getDeclaredMethod("run", String[].class);
     constructor.setAccessible(true);
     run.setAccessible(true);
-    Object command =
-        constructor.getParameterCount() == 2
-            ? constructor.newInstance(out, err)
-            : constructor.newInstance(InputStream.nullInputStream(), out, err);
+    Object command = constructor.newInstance(InputStream.nullInputStream(), out, err);
     int exit = (int) run.invoke(command, (Object) arguments);
     return new Result(
         exit, printed.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));

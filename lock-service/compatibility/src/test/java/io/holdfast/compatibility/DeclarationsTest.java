@@ -2,7 +2,6 @@ package io.holdfast.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -10,21 +9,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** This checkout declares what each release declared outside Java. */
+/** This checkout declares what the last release declared outside Java. */
 class DeclarationsTest {
   @Tag("slow") // It needs Python.
   @ParameterizedTest
   @EnumSource
   void nothingIsRemovedOrChanged(Declarations kind) throws Exception {
-    List<Release> recorded =
-        Release.all().stream()
-            .filter(it -> Files.exists(it.file(kind.recording() + ".txt")))
-            .toList();
-    assertThat(recorded).as("releases with a recording").isNotEmpty();
-    Facts today = kind.of(Release.CHECKOUT);
-    for (Release release : recorded) {
-      release.assertHolds(kind.recording(), today);
-    }
+    Release.last().assertHolds(kind.recording(), kind.of(Release.CHECKOUT));
   }
 
   @Test

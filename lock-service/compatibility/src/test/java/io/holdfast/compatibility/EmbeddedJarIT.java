@@ -117,7 +117,7 @@ class EmbeddedJarIT {
       StoredData.readDirectory(peer, facts);
     }
     List<String> recorded =
-        Release.lines(release.file("stored.txt")).stream()
+        release.recorded("stored").stream()
             .filter(fact -> !fact.matches("(backup|restored|chaos)\\b.*"))
             .toList();
     assertThat(recorded).isNotEmpty().isSubsetOf(facts.all());

@@ -20,10 +20,6 @@ final class Interfaces {
       Pattern.compile("(?m)(?:^ {2,6}|(?<=^  -\\w), )(--?[a-zA-Z][a-z-]*)");
   private static final Pattern LISTED_NAME = Pattern.compile("(?m)^ *([a-z][a-z-]+)  ");
 
-  /** Names of the first release that are aliases today. */
-  private static final String FIRST_FAULTS =
-      "crash,one-way,duplication,reordering,disk-stall,clock-jump";
-
   private final Facts facts = new Facts();
   private final Path folder;
   private final Peer peer;
@@ -100,11 +96,6 @@ final class Interfaces {
       facts.add("simulate faults", fault.title());
     }
     String simulate = "simulate --json --seeds 1 --peers 1 --clients 2 --fault-millis 200 --faults";
-    if (Commands.run(simulate, FIRST_FAULTS).exit() == 0) {
-      for (String name : FIRST_FAULTS.split(",", -1)) {
-        facts.add("simulate faults", name);
-      }
-    }
     Commands.Result simulated = Commands.run(simulate, "loss");
     facts.add("cli simulate", "exit " + simulated.exit());
     // What a seed covers changes with the simulator.

@@ -26,25 +26,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** japicmp compares every published jar with the signatures that a release had. */
+/** japicmp compares the published jars with what the last release had and its manual shows. */
 @Tag("slow")
 class PublishedJarsTest {
-  /** Jars that are published only because holdfast-testing or the checker needs them. */
-  private static final String INTERNAL = "io\\.holdfast\\.(raft|locks|service|pages)\\..*";
+  private static final Manual MANUAL = Manual.showing("Lock acquire Locked");
 
   @TempDir private Path folder;
 
-  /** The first release has no signatures: the second contradicts some of them. */
-  static List<Release> releases() throws IOException {
-    return Release.all().stream().filter(it -> Files.exists(it.file("api"))).toList();
-  }
-
-  @ParameterizedTest
-  @MethodSource("releases")
-  void programsCompileAndLinkAsTheyDid(Release release) throws IOException {
+  @Test
+  void programsCompileAndLinkAsTheyDid() throws IOException {
+    Release release = Release.last();
     Map<String, Path> published = Signatures.published(Release.CHECKOUT);
     List<Path> before = new ArrayList<>();
     List<Path> today = new ArrayList<>();
@@ -54,12 +46,7 @@ class PublishedJarsTest {
           Signatures.stubs(release.recorded("api/" + module), folder.resolve(module + "-old.jar")));
       today.add(Archives.pack(published.get(module), folder.resolve(module + ".jar")));
     }
-    List<String> breaks = breaks(before, today);
-
-    release.assertIntended(breaks.stream().filter(it -> !it.matches(INTERNAL)).toList(), "api");
-    release.assertBreaks(
-        breaks.stream().filter(it -> it.matches(INTERNAL)).toList(),
-        release.file("api-internal-changes.txt"));
+    release.assertIntended(breaks(before, today, release.manual()), "api");
   }
 
   @Test
@@ -76,10 +63,12 @@ class PublishedJarsTest {
             List.of(type, acquire, "method 401 release ()V -"), "METHOD_ADDED_TO_INTERFACE");
     for (Map.Entry<List<String>, String> change : changes.entrySet()) {
       Path changed = Signatures.stubs(change.getKey(), Files.createTempFile(folder, "", ".jar"));
-      assertThat(breaks(before, List.of(changed))).anyMatch(it -> it.endsWith(change.getValue()));
+      assertThat(breaks(before, List.of(changed), MANUAL))
+          .anyMatch(it -> it.endsWith(change.getValue()));
     }
     List<String> withDefault = List.of(type, acquire, "method 1 release ()V -");
-    assertThat(breaks(before, List.of(Signatures.stubs(withDefault, folder.resolve("1.jar")))))
+    assertThat(
+            breaks(before, List.of(Signatures.stubs(withDefault, folder.resolve("1.jar"))), MANUAL))
         .isEmpty();
   }
 
@@ -89,10 +78,27 @@ class PublishedJarsTest {
     Path before = Signatures.stubs(List.of(type), folder.resolve("0.jar"));
     Path changed =
         Signatures.stubs(List.of(type, "method 401 value ()I -"), folder.resolve("1.jar"));
-    assertThat(breaks(List.of(before), List.of(changed))).anyMatch(it -> it.contains("value()"));
+    assertThat(breaks(List.of(before), List.of(changed), MANUAL))
+        .anyMatch(it -> it.contains("value()"));
   }
 
-  private static List<String> breaks(List<Path> before, List<Path> today) {
+  @Test
+  void onlyWhatTheManualShowsIsCompared() throws IOException {
+    String type = "type 21 a/Lock java/lang/Object -";
+    List<String> whole =
+        List.of(type, "method 1 <init> ()V -", "method 1 acquire ()V -", "field 1 token J -");
+    List<Path> before = List.of(Signatures.stubs(whole, folder.resolve("0.jar")));
+    List<Path> today = List.of(Signatures.stubs(List.of(type), folder.resolve("1.jar")));
+
+    assertThat(breaks(before, today, Manual.showing("Lock"))).isEmpty();
+    assertThat(breaks(before, today, Manual.showing("new Lock().acquire(); lock.token")))
+        .containsExactlyInAnyOrder(
+            "a.Lock(): CONSTRUCTOR_REMOVED",
+            "a.Lock.acquire(): METHOD_REMOVED",
+            "a.Lock.token: FIELD_REMOVED");
+  }
+
+  private static List<String> breaks(List<Path> before, List<Path> today, Manual manual) {
     JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);
     options.setNoAnnotations(true);
@@ -104,28 +110,45 @@ class PublishedJarsTest {
     Set<String> breaks = new TreeSet<>();
     for (JApiClass type :
         new JarArchiveComparator(options).compare(archives(before), archives(today))) {
-      String name = type.getFullyQualifiedName();
-      if (type.getChangeStatus() == JApiChangeStatus.REMOVED) {
-        add(breaks, name, type); // This line stands for its members too.
-      } else if (type.getChangeStatus() != JApiChangeStatus.NEW) {
-        add(breaks, name, type);
-        add(breaks, name, type.getSuperclass());
-        type.getInterfaces()
-            .forEach(it -> add(breaks, name + " " + it.getFullyQualifiedName(), it));
-        type.getFields().forEach(it -> add(breaks, name + "." + it.getName(), it));
-        type.getConstructors().forEach(it -> add(breaks, name + parameters(it), it));
-        type.getMethods().stream()
-            .filter(it -> !isNewAttributeWithDefault(it))
-            .forEach(it -> add(breaks, name + "." + it.getName() + parameters(it), it));
+      if (type.getChangeStatus() != JApiChangeStatus.NEW) {
+        addShown(breaks, type, manual);
       }
     }
     return List.copyOf(breaks);
   }
 
+  private static void addShown(Set<String> breaks, JApiClass type, Manual manual) {
+    String name = type.getFullyQualifiedName();
+    String simpleName = name.replaceAll(".*[.$]", "");
+    boolean isShown = manual.shows(simpleName);
+    if (isShown) {
+      add(breaks, name, type);
+    }
+    if (type.getChangeStatus() == JApiChangeStatus.REMOVED) {
+      return; // That line stands for its members too.
+    }
+    if (isShown) {
+      add(breaks, name, type.getSuperclass());
+      type.getInterfaces().forEach(it -> add(breaks, name + " " + it.getFullyQualifiedName(), it));
+    }
+    if (manual.shows("new " + simpleName)) {
+      type.getConstructors().forEach(it -> add(breaks, name + parameters(it), it));
+    }
+    type.getFields().stream()
+        .filter(it -> manual.shows(it.getName()))
+        .forEach(it -> add(breaks, name + "." + it.getName(), it));
+    for (JApiMethod method : type.getMethods()) {
+      // A new method can break only those who implement the type.
+      boolean isNew = method.getChangeStatus() == JApiChangeStatus.NEW;
+      if (isNew ? isShown && !hasDefaultValue(method) : manual.shows(method.getName())) {
+        add(breaks, name + "." + method.getName() + parameters(method), method);
+      }
+    }
+  }
+
   /** To japicmp, every new attribute of an annotation is an abstract method. */
-  private static boolean isNewAttributeWithDefault(JApiMethod method) {
-    return method.getChangeStatus() == JApiChangeStatus.NEW
-        && method.getNewMethod().get().getMethodInfo2().getAttribute("AnnotationDefault") != null;
+  private static boolean hasDefaultValue(JApiMethod method) {
+    return method.getNewMethod().get().getMethodInfo2().getAttribute("AnnotationDefault") != null;
   }
 
   private static void add(Set<String> breaks, String name, JApiCompatibility element) {

@@ -66,12 +66,9 @@ final class ReleaseBuild {
 
   /** Maven does this for the console, without which a peer does not start. */
   private static void copyStyleSheet(Path sources, Path classes) throws IOException {
-    for (String place : List.of("style/holdfast.css", "lock-service/style/holdfast.css")) {
-      if (Files.exists(sources.resolve(place))) {
-        Files.copy(
-            sources.resolve(place), classes.resolve("io/holdfast/server/console/holdfast.css"));
-      }
-    }
+    Files.copy(
+        sources.resolve("lock-service/style/holdfast.css"),
+        classes.resolve("io/holdfast/server/console/holdfast.css"));
   }
 
   private static List<Path> folders(Path sources, String part) {

@@ -34,19 +34,14 @@ import org.objectweb.asm.Opcodes;
  * signature or "-", and then interfaces or exceptions.
  */
 final class Signatures {
-  /** Internal packages of jars that also have public ones; see docs/upgrading.md. */
+  /** The internal packages; see docs/upgrading.md. */
   private static final Pattern INTERNAL =
       Pattern.compile(
           ".*/internal/.*|io/holdfast/checker/(?!(history|input|model|report|verdict)/[^/]+$).+/.*"
-              + "|io/holdfast/server/(?!embedded/).*");
+              + "|io/holdfast/server/(?!embedded/).*|io/holdfast/(raft|locks|service|pages)/.*");
 
   /** The harness lists its public types here. */
   private static final String EXPORTED = "META-INF/holdfast/exported.txt";
-
-  /** In a release without that list: these, with the types that their signatures name. */
-  private static final Pattern HARNESS_ROOTS =
-      Pattern.compile(
-          "io/holdfast/chaos/((system|driver)/.*|run/Attack|containers/Images|report/RunRecord)");
 
   private static final Pattern HARNESS_TYPE = Pattern.compile("io/holdfast/chaos/[\\w/$]+");
 
@@ -88,11 +83,10 @@ final class Signatures {
     }
     Set<String> harness = new TreeSet<>();
     Path list = classes.resolve(EXPORTED);
-    (Files.exists(list)
-            ? Files.readAllLines(list).stream()
-                .map(it -> "io/holdfast/chaos/" + it.replace('.', '/'))
-            : types.keySet().stream().filter(HARNESS_ROOTS.asMatchPredicate()))
-        .forEach(root -> reach(root, types, harness));
+    if (Files.exists(list)) {
+      Files.readAllLines(list)
+          .forEach(root -> reach("io/holdfast/chaos/" + root.replace('.', '/'), types, harness));
+    }
     return types.values().stream()
         .filter(type -> harness.contains(type.name) || !HARNESS_TYPE.matcher(type.name).matches())
         .filter(type -> isVisible(type.name, types) && !INTERNAL.matcher(type.name).matches())

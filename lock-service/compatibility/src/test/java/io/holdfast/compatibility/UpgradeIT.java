@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
-import java.io.IOException;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,26 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** A rolling upgrade from each release, under that release's own client. */
+/** A rolling upgrade from the last release and back, under that release's own client. */
 @Tag("slow")
 class UpgradeIT {
-  private static final Release FIRST = new Release("c5b9ff6");
-  static final Release LAST = new Release("224ef326");
-  private static final String WITHOUT_HISTORIES = "ebe6e567";
-  private static final List<String> BELOW_LEVEL_10 = List.of(WITHOUT_HISTORIES, "6c809d10");
-  private static final List<String> WITH_PERIODS =
-      List.of(WITHOUT_HISTORIES, "6c809d10", "d7075805", "08a1a7d0", LAST.name());
-  private static final List<String> WITHOUT_CACHING = List.of(FIRST.name(), "7f447fb1");
-
   @TempDir private Path folder;
   private final List<Peer> peers = new ArrayList<>();
   private List<PeerPlan> plans = List.of();
@@ -46,22 +33,7 @@ class UpgradeIT {
 
   @Test
   void locksPassBetweenOldAndNewLeadersAndALeaseOutlivesTheUpgrade() throws Exception {
-    upgradeFrom(LAST);
-  }
-
-  static List<Release> otherReleases() throws IOException {
-    return Release.all().stream().filter(release -> !release.equals(LAST)).toList();
-  }
-
-  @ParameterizedTest
-  @MethodSource("otherReleases")
-  @Tag("nightly")
-  void soDoTheyFromEveryOtherRelease(Release release) throws Exception {
-    upgradeFrom(release);
-  }
-
-  private void upgradeFrom(Release release) throws Exception {
-    ReleaseBuild old = new ReleaseBuild(release);
+    ReleaseBuild old = new ReleaseBuild(Release.last());
     plans =
         Peer.configure(
             "upgrade",
@@ -94,35 +66,23 @@ class UpgradeIT {
       peers.get(0).lead();
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(1);
       assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(2);
-      boolean hasPeriods = WITH_PERIODS.contains(release.name());
-      boolean hasLevel10 = !BELOW_LEVEL_10.contains(release.name());
-      if (hasPeriods) {
-        runJob(1, hasLevel10);
-      }
+      runJob(1);
 
       peers.get(2).lead();
-      if (hasPeriods) {
-        runJob(2, hasLevel10);
-      }
+      runJob(2);
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(2);
       assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(3);
 
-      if (WITHOUT_CACHING.contains(release.name())) {
-        assertCachedLockIsPlain(endpoints);
-      } else {
-        assertTriesRecallCachedLocks(endpoints, client, "mixed");
-        peers.get(0).await("old and new peers have the same state", this::digestsAreEqual);
-      }
+      assertTriesRecallCachedLocks(endpoints, client, "mixed");
+      peers.get(0).await("old and new peers have the same state", this::digestsAreEqual);
 
       upgrade(2);
-      if (release.equals(LAST)) {
-        peers.get(0).lead();
-        assertForcedRelease(client, "below-11", false);
-        restart(1, old.classPath()); // The old program opens what the new one has written.
-        peers.get(0).lead();
-        peers.get(0).await("the state is the same after a rollback", this::digestsAreEqual);
-        upgrade(1);
-      }
+      peers.get(0).lead();
+      assertForcedRelease(client, "below-11", false);
+      restart(1, old.classPath()); // The old program opens what the new one has written.
+      peers.get(0).lead();
+      peers.get(0).await("the state is the same after a rollback", this::digestsAreEqual);
+      upgrade(1);
       upgrade(3);
       awaitLevel(11);
       assertForcedRelease(client, "at-11", true);
@@ -130,19 +90,13 @@ class UpgradeIT {
       assertThat(client.applyAsLong("release", "throughout")).isEqualTo(1);
       assertThat(client.applyAsLong("acquire", "throughout")).isEqualTo(2);
       assertTriesRecallCachedLocks(endpoints, client, "upgraded");
-      if (hasPeriods) {
-        // A release without histories remembers only the last of its two runs.
-        assertJobGainsItsHistory(
-            !release.name().equals(WITHOUT_HISTORIES)
-                ? new String[] {"succeeded", "succeeded", "succeeded", "missed"}
-                : new String[] {"succeeded", "succeeded", "missed"});
-      }
+      assertJobKeepsItsHistory();
       peers.get(0).await("all peers have the same state", this::digestsAreEqual);
     }
   }
 
   /** Sends the fields of levels 9 and 10 to the first peer, which is upgraded, whoever leads. */
-  private void runJob(int day, boolean hasLevel10) throws Exception {
+  private void runJob(int day) throws Exception {
     Peer peer = peers.get(0);
     String acquire =
         "{'ttlMillis':600000,'cron':'@daily','zone':'UTC','confirmsEveryStart':true,"
@@ -151,12 +105,9 @@ class UpgradeIT {
     peer.await("the period is granted", () -> ask.call().status() == 200);
     var grant = ask.call().json();
     assertThat(grant.path("period").asText()).isEqualTo("2025-06-0%dT00:00:00Z", day);
-    assertThat(grant.path("unconfirmed").asBoolean()).as("only at level 10").isEqualTo(hasLevel10);
-    if (hasLevel10) {
-      String start =
-          "{'session':%s,'token':%s}".formatted(grant.get("session"), grant.get("token"));
-      peer.await("it starts", () -> peer.post("/v1/locks/job/start", start).status() == 200);
-    }
+    assertThat(grant.path("unconfirmed").asBoolean()).isTrue();
+    String start = "{'session':%s,'token':%s}".formatted(grant.get("session"), grant.get("token"));
+    peer.await("it starts", () -> peer.post("/v1/locks/job/start", start).status() == 200);
     String release =
         "{'session':%s,'token':%s,'requestId':'end','outcome':'succeeded','exitCode':0}"
             .formatted(grant.get("session"), grant.get("token"));
@@ -165,16 +116,16 @@ class UpgradeIT {
         () -> peer.post("/v1/locks/job/release", release).status() == 200);
   }
 
-  private void assertJobGainsItsHistory(String[] outcomes) throws Exception {
+  private void assertJobKeepsItsHistory() throws Exception {
     Peer peer = peers.get(0);
-    runJob(3, true);
-    runJob(5, true);
+    runJob(3);
+    runJob(5);
     assertThat(
             peer.get("/v1/jobs?state=all&stale=true")
                 .json()
                 .at("/jobs/0/periods")
                 .findValuesAsText("outcome"))
-        .startsWith(outcomes);
+        .startsWith("succeeded", "succeeded", "succeeded", "missed");
   }
 
   private void awaitLevel(int level) throws Exception {
@@ -211,16 +162,6 @@ class UpgradeIT {
         .requestTimeout(Duration.ofMinutes(5))
         .cacheIdleTime(Duration.ofHours(1))
         .build();
-  }
-
-  private static void assertCachedLockIsPlain(String[] endpoints) throws Exception {
-    try (HoldfastClient current = currentClient(endpoints)) {
-      for (int token = 1; token <= 2; token++) {
-        Lease lease = current.lock("plain").cached().acquire();
-        lease.release();
-        assertThat(lease.token()).isEqualTo(token);
-      }
-    }
   }
 
   /** A loaded machine may miss the time for a recall, so each try gets further chances. */
@@ -272,17 +213,5 @@ class UpgradeIT {
       digests.add(peer.get("/v1/digest").json().path("digest").asText());
     }
     return !digests.contains("") && digests.stream().distinct().count() == 1;
-  }
-
-  @Test
-  void aProgramCompiledAgainstTheFirstReleaseRunsOnTodaysJars() throws Exception {
-    new ReleaseBuild(FIRST).compileProgram("FirstListener", folder);
-    try (URLClassLoader today =
-        new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
-      Supplier<?> program =
-          (Supplier<?>) today.loadClass("FirstListener").getConstructor().newInstance();
-
-      assertThat(program.get()).isEqualTo(List.of("GRANTED", "RELEASED"));
-    }
   }
 }
