@@ -56,6 +56,8 @@
     <!-- With -DskipUnitTests, 'mvn verify' runs only what 'mvn test' has left out. -->
     <skipUnitTests>${skipTests}</skipUnitTests>
     <skipTests>false</skipTests>
+    <!-- Failsafe does not read skipTests. -->
+    <skipITs>${skipTests}</skipITs>
     <!-- When the programs that slow tests need are downloaded. -->
     <slow.setup.phase>pre-integration-test</slow.setup.phase>
     <!-- A test without a @Timeout of its own fails after this time, with a thread dump. -->
