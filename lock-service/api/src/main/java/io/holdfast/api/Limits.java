@@ -11,6 +11,9 @@ public final class Limits {
   /** The highest level of a {@link Feature}, which is that of this version. */
   public static final int FEATURE_LEVEL = 11;
 
+  /** The lowest level that a peer must support for this version to work with it. */
+  public static final int FEATURE_LEVEL_MIN = 10;
+
   /** The level of {@link Feature#CACHING}. */
   public static final int CACHE_LEVEL = 5;
 

@@ -1,7 +1,5 @@
 package io.holdfast.client;
 
-import io.holdfast.api.Op;
-import io.holdfast.api.Reply;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientCore;
 import io.holdfast.client.internal.Completion;
@@ -168,16 +166,6 @@ final class Calls {
     CompletableFuture<T> future = new CompletableFuture<>();
     start(completing(future, failure), start);
     return get(future);
-  }
-
-  /** The same for an operation that older peers lack, and of which they only say so. */
-  Reply awaitNew(Op op, Consumer<Completion<Reply>> start) throws InterruptedException {
-    return await(
-        start,
-        failure ->
-            failure.kind() == CallFailure.Kind.REFUSED && "op".equals(failure.detail().field())
-                ? new InvalidRequestException(op.notInForce())
-                : Failures.exception(failure));
   }
 
   /** The same, but an interrupt does not end the wait; it is kept for later. */

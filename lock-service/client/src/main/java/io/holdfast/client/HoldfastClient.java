@@ -1,6 +1,5 @@
 package io.holdfast.client;
 
-import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.internal.ClientCore;
@@ -269,8 +268,7 @@ public final class HoldfastClient implements AutoCloseable {
     if (limit < 1) {
       throw new IllegalArgumentException("limit must be at least 1; it is " + limit);
     }
-    Reply reply =
-        calls.awaitNew(Op.RESIZE, completion -> calls.core().resize(semaphore, limit, completion));
+    Reply reply = calls.await(completion -> calls.core().resize(semaphore, limit, completion));
     return ((Reply.Resized) reply).previousLimit();
   }
 
@@ -279,12 +277,11 @@ public final class HoldfastClient implements AutoCloseable {
    * permission, and is audited.
    *
    * @return whether there was a record
-   * @throws InvalidRequestException if a period is running, or a peer of the cluster is too old
+   * @throws InvalidRequestException if a period is running
    */
   public boolean resetJob(String lock) throws InterruptedException {
     DistributedLock.requireName(lock);
-    Reply reply =
-        calls.awaitNew(Op.RESET_JOB, completion -> calls.core().resetJob(lock, completion));
+    Reply reply = calls.await(completion -> calls.core().resetJob(lock, completion));
     return ((Reply.JobReset) reply).removed() != null;
   }
 

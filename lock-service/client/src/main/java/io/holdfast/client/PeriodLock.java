@@ -93,7 +93,7 @@ public final class PeriodLock {
   /**
    * The same lock, which the service keeps taken for this time after a failed attempt that is not
    * the last one allowed. So the next attempt waits, on every host. A request for a later period
-   * ends the delay. Needs feature level 9.
+   * ends the delay.
    *
    * @param delay up to one day; zero by default
    */
@@ -105,7 +105,7 @@ public final class PeriodLock {
   /**
    * The same lock with another grace period: the job is reported as late if it has not started, or
    * is being retried, when this time has passed since its period began. With a cron expression, a
-   * later start logs a warning. The service ignores it below feature level 9.
+   * later start logs a warning.
    *
    * @param grace from 1 ms to 366 days; 5 minutes by default
    */

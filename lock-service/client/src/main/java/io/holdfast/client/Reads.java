@@ -97,8 +97,7 @@ public final class Reads {
     requirePrefix(prefix);
     Request request = new Request.ListJobs(prefix, after, max, stale);
     Reply.JobPage page =
-        (Reply.JobPage)
-            calls.awaitNew(request.op(), completion -> calls.core().call(request, completion));
+        (Reply.JobPage) calls.<Reply>await(completion -> calls.core().call(request, completion));
     return new Page<>(page.jobs().stream().map(JobInfo::of).toList(), page.more());
   }
 

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
-import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.LostHold;
 import io.holdfast.api.Reply;
@@ -273,7 +272,6 @@ class ConvergenceTest {
 
   @Test
   void acquireOfWhichTheServiceRetainsNoGrantReleasesNothing() {
-    script.enabledLevel = Feature.RETENTION.level();
     script.held(client.lock("y"), 7);
     script.holds = List.of(new Grant("x", 4), new Grant("y", 7));
     script.reconnect();

@@ -141,7 +141,6 @@ class HoldTest {
   @CsvSource({"10, false", "11, true"})
   void onlyAPeerThatKnowsTheDelayGetsItsFields(int level, boolean isSent) {
     script.level = level;
-    script.enabledLevel = 10; // As in a rolling upgrade. The connection may outlast that.
     Lease lease = script.held(client.lock("x"), 4);
 
     CompletableFuture<Void> unused = lease.reportMaxHold().finishAsync(Duration.ZERO);
@@ -291,15 +290,10 @@ class HoldTest {
   }
 
   @Test
-  void waiterAndTraceAreNamedOnlyToPeersThatKnowTheFields() {
+  void waiterAndTraceAreNamed() {
     Request.Acquire asked = acquireTraced(new Script());
     assertThat(asked.waiter()).isEqualTo("import");
     assertThat(asked.traceparent()).isEqualTo("00-1");
-    Script older = new Script();
-    older.level = 0;
-    asked = acquireTraced(older);
-    assertThat(asked.waiter()).isNull();
-    assertThat(asked.traceparent()).isNull();
   }
 
   private static Request.Acquire acquireTraced(Script peer) {

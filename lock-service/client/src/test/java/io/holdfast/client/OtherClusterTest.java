@@ -63,17 +63,6 @@ class OtherClusterTest {
   }
 
   @Test
-  void olderPeerIsTakenForTheSameCluster() {
-    script.cluster = "blue";
-    Lease lease = script.held(client.lock("x"));
-    script.cluster = null;
-    script.level = 3;
-    script.reconnect();
-    script.advanceMillis(12_000);
-    assertThat(lease.isValid()).isTrue();
-  }
-
-  @Test
   void learnedAddressOfAStrangerCostsNoLease() {
     script.cluster = "blue";
     Lease lease = script.held(client.lock("x"));

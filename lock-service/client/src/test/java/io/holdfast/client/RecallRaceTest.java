@@ -4,7 +4,6 @@ import static io.holdfast.client.Script.SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Event;
-import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import java.time.Duration;
@@ -58,15 +57,6 @@ class RecallRaceTest {
     script.line().tell(new Event.Recall(SESSION, "x", 3));
     acquiring.join().close();
     assertThat(lock.acquireAsync()).isCompleted();
-  }
-
-  @Test
-  void anOlderPeerGetsAPlainAcquireAndEveryRelease() {
-    script.level = Feature.CACHING.level() - 1;
-    Lease lease = script.held(lock);
-    Request asked = script.line().last(Request.Acquire.class).request();
-    assertThat(asked).isEqualTo(asked.withoutCaching());
-    assertReleasesAtTheService(lease);
   }
 
   @Test

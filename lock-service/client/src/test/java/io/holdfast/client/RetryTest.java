@@ -546,7 +546,8 @@ class RetryTest {
     assertThat(first.open).isTrue();
     second.answer(
         Request.Hello.class,
-        new Reply.Welcome("p", null, new ServerLimits(200, 1_000, 10, 1_000), 0, null, 0));
+        new Reply.Welcome(
+            "p", null, new ServerLimits(200, 1_000, 10, 1_000), script.level, null, 0));
     assertThat(first.open).isFalse();
     assertThat(second.all(Request.Attach.class)).hasSize(1);
     assertThat(lease.isValid()).isTrue();

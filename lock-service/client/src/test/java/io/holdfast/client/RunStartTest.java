@@ -206,37 +206,20 @@ class RunStartTest {
   }
 
   @Test
-  void aRetryAtAnOlderPeerNamesTheSamePeriodWithoutTheNewFields() {
+  void optionsAreSentWithThePeriod() {
     CompletableFuture<PeriodResult> unused = job.lateAfter(WAIT).acquireAsync(WAIT);
     assertThat(sent(Request.Acquire.class).period())
         .extracting(PeriodRequest::options)
         .isEqualTo(new JobOptions(0, WAIT.toMillis(), "", true, true));
-
-    script.level = 9;
-    script.reconnect();
-    assertThat(sent(Request.Acquire.class).period())
-        .extracting(PeriodRequest::options)
-        .isEqualTo(new JobOptions(0, WAIT.toMillis(), "", true, false));
-
-    script.level = 8;
-    script.reconnect();
-
-    assertThat(sent(Request.Acquire.class).period())
-        .isEqualTo(new PeriodRequest(FRIDAY.toEpochMilli(), null, MONDAY.toEpochMilli(), 0));
   }
 
   @Test
-  void theExitCodeIsSentOnlyToAPeerThatKnowsIt() {
+  void theExitCodeIsSentWithTheRelease() {
     CompletableFuture<PeriodResult> asked = grantedFromTheQueue(job);
     script.line().answer(Request.Start.class, new Reply.Started("x"));
     CompletableFuture<Void> unused = asked.join().lease().reportExitCode(3).releaseAsync();
     CompletableFuture<Void> unusedClose = client.closeAsync();
     assertThat(sent(Request.Release.class).exitCode()).isEqualTo(3);
-
-    script.level = 8;
-    script.reconnect();
-
-    assertThat(sent(Request.Release.class).exitCode()).isNull();
   }
 
   @Test

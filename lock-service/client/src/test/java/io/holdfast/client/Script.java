@@ -64,7 +64,6 @@ final class Script implements Connector {
 
   Executor callbacks;
   int level = Limits.FEATURE_LEVEL;
-  int enabledLevel;
   boolean usesTls;
   boolean resolves = true;
   boolean answersGreetings = true;
@@ -239,7 +238,7 @@ final class Script implements Connector {
             new ServerLimits(TTL_MILLIS_MIN, Limits.TTL_MILLIS_MAX, 1_024, Limits.FRAME_BYTES_MAX),
             level,
             cluster,
-            enabledLevel);
+            0); // As after a restart, before the log is replayed.
       }
       if (request instanceof Request.OpenSession opening && answersSessions) {
         return new Reply.SessionOpened(++sessionsOpened, opening.ttlMillis(), false);

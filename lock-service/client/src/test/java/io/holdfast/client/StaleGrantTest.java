@@ -66,18 +66,18 @@ class StaleGrantTest {
   }
 
   @Test
-  void repeatedGrantOfAnOlderPeerIsChecked() {
-    script.level = 0;
+  void repeatedGrantOfUnknownStandingIsChecked() {
     script.checkAnswer = new Reply.Checked(false, 5, List.of());
     CompletableFuture<Lease> acquiring = waiting(client.lock("x"));
     script.reconnect();
-    script.line().answer(Request.Acquire.class, granted("x", 4));
+    script
+        .line()
+        .answer(Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, true, null));
     assertAsksAgain(acquiring);
   }
 
   @Test
-  void repeatedGrantOfAnOlderPeerIsALeaseIfItStands() {
-    script.level = 3;
+  void repeatedGrantOfUnknownStandingIsALeaseIfItStands() {
     script.holds = List.of(new Grant("x", 4));
     CompletableFuture<Lease> acquiring = waiting(client.lock("x"));
     script.reconnect();
@@ -172,18 +172,6 @@ class StaleGrantTest {
     script.advanceMillis(20_000);
     grantByEvent(false);
     assertAsksAgain(acquiring);
-  }
-
-  @Test
-  void withOlderPeersTheLongestHoldCountsFromTheLastAttemptThatWaited() {
-    script.logIndex = 0;
-    CompletableFuture<Lease> acquiring = waitingWithHoldOf(4);
-    for (int round = 0; round < 10; round++) {
-      script.advanceMillis(3_400);
-      script.line().answer(Request.Acquire.class, new Reply.Queued("x", 1, SESSION));
-    }
-    grantByEvent(false);
-    assertThat(acquiring).isCompletedWithValueMatching(it -> it.remaining().toMillis() == 4_000);
   }
 
   @Test

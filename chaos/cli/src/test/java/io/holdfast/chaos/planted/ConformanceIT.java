@@ -29,13 +29,11 @@ class ConformanceIT {
   private static final Edit NEW_ID_ON_RETRY =
       new Edit(
           CLIENT + "AcquireRequest.java",
+          List.of("  private Request request(RequestId id, long acknowledgedBelow) {"),
           List.of(
-              "    HoldTerms terms = wish.terms();",
-              "    long waitMillis = acquisition.waitMillisLeft();"),
-          List.of(
-              "    if (attempts > 1) { id = RequestId.of(sequence + 100L * attempts); }",
-              "    HoldTerms terms = wish.terms();",
-              "    long waitMillis = acquisition.waitMillisLeft();"));
+              "  private int attempts;",
+              "  private Request request(RequestId id, long acknowledgedBelow) {",
+              "    if (++attempts > 1) { id = RequestId.of(sequence + 100L * attempts); }"));
 
   private static final Edit FORGETS_AFTER_CANCEL_WAIT =
       new Edit(

@@ -16,8 +16,6 @@ enum AcquirePhase {
    * confirm a start.
    */
   CHECKING,
-  /** The service has forgotten the outcome, and a possible grant is being released. */
-  SEARCHING,
   /** Nothing is in flight, and nothing more is sent. */
   SETTLED;
 
@@ -27,7 +25,7 @@ enum AcquirePhase {
       case SENT -> next == QUEUED || !next.isPending();
       case QUEUED -> next == CANCELLING || !next.isPending();
       case CANCELLING -> !next.isPending();
-      case CHECKING, SEARCHING -> next == SETTLED;
+      case CHECKING -> next == SETTLED;
       case SETTLED -> false;
     };
   }
@@ -36,7 +34,7 @@ enum AcquirePhase {
   boolean isPending() {
     return switch (this) {
       case SENT, QUEUED, CANCELLING -> true;
-      case CHECKING, SEARCHING, SETTLED -> false;
+      case CHECKING, SETTLED -> false;
     };
   }
 }

@@ -2,7 +2,6 @@ package io.holdfast.client.internal;
 
 import io.holdfast.api.CandidateWaiter;
 import io.holdfast.api.ErrorCode;
-import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
@@ -66,11 +65,6 @@ final class AcquireRequest implements Completion<Reply> {
   /** The grants that are being checked. The service may have dropped the answer that named them. */
   private List<Grant> checking = List.of();
 
-  private int attempts;
-
-  /** Whether the service will know the request's id for as long as a hold of it lasts. */
-  private boolean retained;
-
   private AcquirePhase phase = AcquirePhase.SENT;
   private boolean hasCaller = true;
   private boolean isLeftover;
@@ -110,8 +104,8 @@ final class AcquireRequest implements Completion<Reply> {
   }
 
   /** The request is not sent again, and gets no more events. */
-  private void settle(AcquirePhase next) {
-    enter(next);
+  private void settle() {
+    enter(AcquirePhase.SETTLED);
     session.waits().remove(sequence);
     session.sequence().settled(sequence);
   }
@@ -141,19 +135,11 @@ final class AcquireRequest implements Completion<Reply> {
   }
 
   private Request request(RequestId id, long acknowledgedBelow) {
-    if (attempts++ == 0) {
-      retained = Feature.RETENTION.isIn(session.enabledLevel());
-    }
     HoldTerms terms = wish.terms();
     long waitMillis = acquisition.waitMillisLeft();
-    // A peer of the first release refuses fields that it does not know.
-    boolean former = !Feature.SEPARATE_HOLDS.isIn(session.level());
     String declared =
         terms.releaser() == HoldTerms.Releaser.CANDIDATE ? CandidateWaiter.of(owner) : waiter;
-    String named = former ? null : declared;
-    String trace = former ? null : wish.traceparent();
-    boolean caches = Feature.CACHING.isIn(session.level());
-    using = caches && waitMillis != 0 ? session.leases().cachedInUseBy(waiter) : List.of();
+    using = waitMillis != 0 ? session.leases().cachedInUseBy(waiter) : List.of();
     if (wish.all()) {
       return new Request.AcquireAll(
           session.id(),
@@ -163,8 +149,8 @@ final class AcquireRequest implements Completion<Reply> {
           owner,
           waitMillis,
           terms.holdMillis(),
-          named,
-          trace,
+          declared,
+          wish.traceparent(),
           using);
     }
     return new Request.Acquire(
@@ -177,18 +163,16 @@ final class AcquireRequest implements Completion<Reply> {
         terms.mode(),
         waitMillis,
         terms.holdMillis(),
-        named,
-        trace,
-        caches && terms.cached(),
+        declared,
+        wish.traceparent(),
+        terms.cached(),
         using,
-        wish.period() == null ? null : wish.period().forLevel(session.level()));
+        wish.period());
   }
 
   @Override
   public void succeeded(Reply reply) {
-    // A leader of the first release does not mark the answers that it repeats.
-    boolean repeated =
-        reply.repeated() || (attempts > 1 && !Feature.RETENTION.isIn(session.level()));
+    boolean repeated = reply.repeated();
     if (reply instanceof Reply.Granted one) {
       List<Grant> grants = List.of(new Grant(one.lock(), one.token()));
       GrantReport report = GrantReport.ofAnswer(grants, one.index(), one.held(), repeated);
@@ -214,9 +198,9 @@ final class AcquireRequest implements Completion<Reply> {
       leaveBehind();
       fail(failure); // The search for the outcome goes on, and a grant is given back.
     } else if (failure.detail().error() == ErrorCode.REQUEST_TOO_OLD) {
-      lookForGrants();
+      forgotten();
     } else if (isInTheWayOfItself(failure)) {
-      settle(AcquirePhase.SETTLED);
+      settle();
       freeNames();
       runtime.schedule(LEFTOVER_NANOS, () -> end(new Outcome.Retry()));
     } else {
@@ -224,24 +208,13 @@ final class AcquireRequest implements Completion<Reply> {
     }
   }
 
-  /** The request will not run again. Releases a grant that the service may have forgotten. */
-  private void lookForGrants() {
-    settle(AcquirePhase.SEARCHING);
-    if (retained) {
-      searched(true);
-    } else {
-      session.holds().releaseHoldsOf(owner, sequence, wish.locks(), this::searched);
-    }
-  }
-
   /**
-   * @param cleared whether the owner's name is known to be free; if not, a retry takes another
+   * The service has forgotten the request, and will not run it again. It retains a grant for as
+   * long as its hold lasts, so no hold is left.
    */
-  private void searched(boolean cleared) {
-    enter(AcquirePhase.SETTLED);
-    if (cleared) {
-      freeNames();
-    }
+  private void forgotten() {
+    settle();
+    freeNames();
     end(new Outcome.Retry());
   }
 
@@ -256,7 +229,7 @@ final class AcquireRequest implements Completion<Reply> {
     }
     SessionLeases leases = session.leases();
     boolean hasMore =
-        leases.hasHoldOf(waiter, owner) || session.waits().hasOtherOf(this) || !using.isEmpty();
+        leases.hasHoldOf(waiter) || session.waits().hasOtherOf(this) || !using.isEmpty();
     return session.leftovers().has(waiter)
         || !hasMore
         || (failure.detail().cycle().size() == 1
@@ -317,7 +290,7 @@ final class AcquireRequest implements Completion<Reply> {
    * @param stands false if a hold has ended, or if that cannot be found out
    */
   private void take(GrantReport report, boolean stands) {
-    settle(AcquirePhase.SETTLED);
+    settle();
     List<Grant> grants = report.grants();
     if (session.hasEnded()) {
       end(new Outcome.Retry());
@@ -369,13 +342,6 @@ final class AcquireRequest implements Completion<Reply> {
     return Math.max(0, from.nanosUntil(Moment.now(runtime)) - session.ttlNanos() / 2);
   }
 
-  /** Finds a later moment to count the longest hold from, if keep-alives give none. */
-  void confirmTimedWait() {
-    if (phase == AcquirePhase.QUEUED && hasCaller && wish.terms().holdMillis() != 0) {
-      session.sequence().repeat(sequence);
-    }
-  }
-
   void lookForOwnHold(Set<String> held) {
     if (hasCaller) {
       acquisition.lookForOwnHold(held);
@@ -421,21 +387,15 @@ final class AcquireRequest implements Completion<Reply> {
   }
 
   private void notGranted(@Nullable Skip why) {
-    settle(AcquirePhase.SETTLED);
+    settle();
     freeNames();
     end(new Outcome.Answered(List.of(), why));
   }
 
   private void refused(CallFailure failure) {
-    settle(AcquirePhase.SETTLED);
+    settle();
     if (failure.kind() == CallFailure.Kind.REFUSED) {
       freeNames();
-    } else if (failure.kind() == CallFailure.Kind.UNKNOWN) {
-      session.leftovers().begin(waiter);
-      session
-          .holds()
-          .releaseHoldsOf(
-              owner, sequence, wish.locks(), cleared -> session.leftovers().end(waiter));
     }
     fail(failure);
   }
@@ -480,7 +440,7 @@ final class AcquireRequest implements Completion<Reply> {
           confirmation.abandon();
         }
       }
-      case CANCELLING, SEARCHING, SETTLED -> {
+      case CANCELLING, SETTLED -> {
         // It has ended, or the request in flight will end it.
       }
     }
@@ -522,7 +482,7 @@ final class AcquireRequest implements Completion<Reply> {
             failure -> {
               if (requests.isOpen(sequence)
                   && failure.detail().error() != ErrorCode.OUTCOME_UNKNOWN) {
-                lookForGrants();
+                forgotten();
               }
             });
     requests.sendIdempotent(cancel, response).insist();
@@ -539,7 +499,7 @@ final class AcquireRequest implements Completion<Reply> {
               GrantReport.ofAnswer(found.grants(), found.index(), found.held(), true)
                   .of(found.attempt()));
       case WITHDRAWN -> notGranted(null);
-      case ENDED -> lookForGrants();
+      case ENDED -> forgotten();
     }
   }
 }

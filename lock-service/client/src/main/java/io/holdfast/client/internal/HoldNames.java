@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
  * same lock uses the name: one that holds it, waits for it, or may not have ended yet.
  */
 final class HoldNames {
-  /** How much of an owner a leader keeps when it adds the request id at feature level 0. */
-  private static final int KEPT_CHARS = 48;
-
   private record Name(String lock, String owner) {}
 
   private final Set<Name> inUse = new HashSet<>();
@@ -38,14 +35,6 @@ final class HoldNames {
       inUse.add(new Name(lock, owner));
     }
     return owner;
-  }
-
-  /** Whether the service may list a hold of this request under the name. */
-  static boolean isNameOf(String name, String owner, long request) {
-    int end = Math.min(owner.length(), KEPT_CHARS);
-    boolean splits = end < owner.length() && Character.isHighSurrogate(owner.charAt(end - 1));
-    return name.equals(owner)
-        || name.equals(owner.substring(0, splits ? end - 1 : end) + " #" + request);
   }
 
   private boolean isInUse(List<String> locks, String owner) {

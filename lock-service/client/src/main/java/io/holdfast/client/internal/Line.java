@@ -80,7 +80,6 @@ final class Line implements Connector.Listener {
   private boolean dead;
   private boolean ready;
   private int level;
-  private int enabledLevel;
   private @Nullable String cluster;
   private int requestsInFlightMax = 1;
   private long ttlMillisMin = Limits.TTL_MILLIS_MIN;
@@ -153,10 +152,6 @@ final class Line implements Connector.Listener {
     return Math.min(ttlMillisMax, Math.max(ttlMillisMin, millis));
   }
 
-  int enabledLevel() {
-    return enabledLevel;
-  }
-
   int level() {
     return level;
   }
@@ -164,11 +159,6 @@ final class Line implements Connector.Listener {
   /** The identity of the peer's cluster, or null. */
   @Nullable String cluster() {
     return cluster;
-  }
-
-  /** Whether the peer could name a cluster, but does not know one. */
-  boolean isOfNoClusterYet() {
-    return cluster == null && Feature.CLUSTER_IDENTITY.isIn(level);
   }
 
   int requestsInFlightMax() {
@@ -275,13 +265,24 @@ final class Line implements Connector.Listener {
   }
 
   private void welcomed(Reply.Welcome welcome) {
+    // Not the enabled level: a peer that has just started has yet to replay its log.
+    if (welcome.level() < Limits.FEATURE_LEVEL_MIN) {
+      die(
+          welcome.peer()
+              + " supports only feature level "
+              + welcome.level()
+              + ", and this client needs "
+              + Limits.FEATURE_LEVEL_MIN
+              + "; upgrade the peers before the clients",
+          null);
+      return;
+    }
     stopTimer();
     if (wasQueued()) {
       owner.slowHandshake();
     }
     ready = true;
     level = welcome.level();
-    enabledLevel = welcome.enabledLevel();
     cluster = welcome.cluster();
     requestsInFlightMax = welcome.limits().requestsInFlightMax();
     ttlMillisMin = welcome.limits().ttlMillisMin();

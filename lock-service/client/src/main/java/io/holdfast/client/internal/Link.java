@@ -82,12 +82,6 @@ final class Link implements Connections.User, OpenCalls.Carrier {
     return line == null ? millis : line.allowedTtl(millis);
   }
 
-  /** The feature level that was enabled when the connected peer sent its welcome. */
-  int enabledLevel() {
-    Line line = readyLine();
-    return line == null ? 0 : line.enabledLevel();
-  }
-
   /** The feature level of the connected peer. */
   int level() {
     Line line = readyLine();
@@ -223,11 +217,11 @@ final class Link implements Connections.User, OpenCalls.Carrier {
   public boolean admits(Line line) {
     String own = cluster;
     String named = line.cluster();
-    if (own != null && line.isOfNoClusterYet()) {
+    if (own != null && named == null) {
       line.die("the peer does not know its cluster yet", null);
       return false;
     }
-    if (own == null || named == null || named.equals(own)) {
+    if (own == null || own.equals(named)) {
       return true;
     }
     String why = line.address + " belongs to cluster " + named + ", not to " + own;

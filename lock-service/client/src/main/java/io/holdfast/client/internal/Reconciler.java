@@ -1,18 +1,14 @@
 package io.holdfast.client.internal;
 
 import io.holdfast.api.Event;
-import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
-import io.holdfast.api.Holder;
 import io.holdfast.api.LostHold;
 import io.holdfast.api.Reply;
-import io.holdfast.api.Request;
 import io.holdfast.client.internal.LeaseCore.Loss;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,17 +52,9 @@ final class Reconciler {
   }
 
   void release(Release release) {
-    release(release, () -> {});
-  }
-
-  private void release(Release release, Runnable ended) {
     Grant hold = release.grant();
     releases.put(hold, release);
-    release.start(
-        () -> {
-          releases.remove(hold, release);
-          ended.run();
-        });
+    release.start(() -> releases.remove(hold, release));
   }
 
   /** The service has ended a hold, and lists it in keep-alives until it is released. */
@@ -112,22 +100,13 @@ final class Reconciler {
       omittedCompared = Math.max(omittedCompared, omittedBefore);
       holds.forEach(believed::remove);
       believed.forEach(hold -> gone(hold, Loss.REVOKED));
-      if (holds.isEmpty()) {
-        closeIfUnneeded();
-      }
-    }
-
-    private void closeIfUnneeded() {
-      if (mayClose && session.isUnneeded()) {
+      if (holds.isEmpty() && mayClose && session.isUnneeded()) {
         session.close(Ignored.INSTANCE);
       }
     }
 
-    /** The session has too many holds for a list, or the peer is of the first release. */
+    /** The session has too many holds for a list. */
     void notListed() {
-      if (!Feature.SEPARATE_HOLDS.isIn(session.level())) {
-        closeIfUnneeded();
-      }
       if (check != null) {
         check.stop();
       }
@@ -148,46 +127,5 @@ final class Reconciler {
         }
       }
     }
-  }
-
-  /** Until it is gone, the service would give the same hold to a new acquire of its owner. */
-  private void releaseLeftover(Grant hold, String owner, Runnable ended) {
-    release(
-        Release.ofListed(session, hold, owner),
-        () -> {
-          session.waits().revoked(hold);
-          ended.run();
-        });
-  }
-
-  /**
-   * Releases the holds of an acquire whose outcome the service may have forgotten, as it does
-   * without {@link Feature#RETENTION}. They are known by their {@linkplain HoldNames#isNameOf
-   * name}, which no other acquire of this client shares. They are never used, because the start of
-   * their maximum hold time is unknown.
-   *
-   * @param done gets true if the owner holds none of the locks any more
-   */
-  void releaseHoldsOf(String owner, long request, List<String> locks, Consumer<Boolean> done) {
-    if (locks.isEmpty() || session.hasEnded()) {
-      done.accept(locks.isEmpty());
-      return;
-    }
-    String lock = locks.get(0);
-    Runnable next = () -> releaseHoldsOf(owner, request, locks.subList(1, locks.size()), done);
-    Consumer<Reply> release =
-        reply -> {
-          for (Holder holder : session.holdersIn(reply)) {
-            Grant hold = new Grant(lock, holder.token().value());
-            if (HoldNames.isNameOf(holder.owner(), owner, request) && !session.leases().has(hold)) {
-              releaseLeftover(hold, holder.owner(), next);
-              return;
-            }
-          }
-          next.run();
-        };
-    // A principal may have the permission to acquire a lock but not to read it.
-    Completion<Reply> response = Completion.of(release, failure -> done.accept(false));
-    session.sequence().sendIdempotent(new Request.GetLock(lock, false), response);
   }
 }

@@ -86,13 +86,8 @@ final class Release implements Completion<Reply> {
 
   /** Acknowledges a loss, so that keep-alives stop listing it. */
   static Release ofLost(SessionCore session, Grant grant) {
-    return ofListed(session, grant, ANY_OWNER);
-  }
-
-  /** Of a hold that only the service has told of. Whoever reserved its name keeps it. */
-  static Release ofListed(SessionCore session, Grant grant, String owner) {
-    Release release = new Release(session, grant, owner, null, Terms.PLAIN, Ignored.INSTANCE);
-    release.confirmedOwner = owner;
+    Release release = new Release(session, grant, ANY_OWNER, null, Terms.PLAIN, Ignored.INSTANCE);
+    release.confirmedOwner = ANY_OWNER;
     release.freesName = false;
     return release;
   }
@@ -129,18 +124,17 @@ final class Release implements Completion<Reply> {
     long keep = keepMillis;
     return (id, below) ->
         new Request.Release(
-                session.id(),
-                id,
-                below,
-                grant.lock(),
-                named,
-                grant.token(),
-                keep,
-                terms.outcome(),
-                terms.exitCode(),
-                terms.workEnded(),
-                terms.maxHold())
-            .withPeriodFor(session.level());
+            session.id(),
+            id,
+            below,
+            grant.lock(),
+            named,
+            grant.token(),
+            keep,
+            terms.outcome(),
+            terms.exitCode(),
+            terms.workEnded(),
+            terms.maxHold());
   }
 
   /** The session is closing. That replaces a release, unless it keeps its lock or ends a run. */

@@ -306,11 +306,7 @@ public final class SessionCore {
     }
     holds.keptAlive(kept);
     attachment.keptAlive(sentNanos);
-    if (kept.index() == 0) {
-      waits.confirmTimedWaits();
-    } else {
-      marks.add(new Moment(sentNanos, wallAhead), kept.index());
-    }
+    marks.add(new Moment(sentNanos, wallAhead), kept.index());
     if (sentNanos - acknowledgedNanos > 0) {
       ttlNanos = kept.ttlMillis() * 1_000_000;
       wallAheadThenNanos = wallAhead;
@@ -464,16 +460,6 @@ public final class SessionCore {
     sequence.send(request, settings.requestTimeoutNanos(), true, completion);
   }
 
-  /** The feature level of the connected peer. */
-  int level() {
-    return link.level();
-  }
-
-  /** A feature level that the cluster has certainly enabled. */
-  int enabledLevel() {
-    return link.enabledLevel();
-  }
-
   /**
    * Releases a hold, and retries until it is gone.
    *
@@ -501,7 +487,7 @@ public final class SessionCore {
    * @param cluster the one that granted the hold; another may use its numbers for a stranger's
    */
   void reportWorkEnded(Grant hold, String owner, @Nullable String cluster, Runnable then) {
-    if (!Feature.REVOCATION_DELAY.isIn(level()) || !Objects.equals(cluster, cluster())) {
+    if (!Feature.REVOCATION_DELAY.isIn(link.level()) || !Objects.equals(cluster, cluster())) {
       then.run();
       return;
     }

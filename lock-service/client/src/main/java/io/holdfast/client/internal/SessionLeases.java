@@ -85,11 +85,10 @@ final class SessionLeases {
     return leases.stream().anyMatch(it -> it.isHeld() && it.lock().equals(lock));
   }
 
-  /** Whether a lease belongs to this waiter; peers of the first release go by the owner. */
-  boolean hasHoldOf(@Nullable String waiter, String owner) {
-    return leases.stream()
-        .filter(LeaseCore::isHeld)
-        .anyMatch(it -> it.owner().equals(owner) || (waiter != null && waiter.equals(it.waiter())));
+  /** Whether a lease belongs to this waiter. */
+  boolean hasHoldOf(@Nullable String waiter) {
+    return waiter != null
+        && leases.stream().anyMatch(it -> it.isHeld() && waiter.equals(it.waiter()));
   }
 
   /** Whether this waiter has acquired a hold of the lock that another thread may release. */

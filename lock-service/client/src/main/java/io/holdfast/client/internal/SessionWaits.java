@@ -37,11 +37,6 @@ final class SessionWaits {
     requests.values().forEach(it -> it.leaveTo(closing));
   }
 
-  /** The peer's keep-alives do not say how far the log has come. */
-  void confirmTimedWaits() {
-    List.copyOf(requests.values()).forEach(AcquireRequest::confirmTimedWait);
-  }
-
   /** Whether the waiter of this request has another one that it still wants. */
   boolean hasOtherOf(AcquireRequest request) {
     return requests.values().stream().anyMatch(it -> it.waitsBeside(request));

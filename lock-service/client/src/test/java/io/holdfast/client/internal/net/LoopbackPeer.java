@@ -151,7 +151,7 @@ final class LoopbackPeer implements AutoCloseable {
           "p1",
           new LeaderHint("p1", address()),
           new ServerLimits(200, Limits.TTL_MILLIS_MAX, 1_024, Limits.FRAME_BYTES_MAX),
-          0,
+          Limits.FEATURE_LEVEL,
           null,
           0);
     }
