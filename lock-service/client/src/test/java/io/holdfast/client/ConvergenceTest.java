@@ -325,7 +325,6 @@ class ConvergenceTest {
         lock.callAsync(MINUTE, lease -> lease.releaseAsync().handle((done, failure) -> "done"));
     script.line().answer(Request.Acquire.class, granted("x", 4));
     script.line().answer(Request.Release.class, NOT_HOLDER);
-    script.line().answer(Request.GetLock.class, FORBIDDEN);
     assertFails(result, LeaseLostException.class);
   }
 }

@@ -4,11 +4,8 @@ import static io.holdfast.client.Script.granted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
-import io.holdfast.api.FencingToken;
-import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
@@ -148,19 +145,6 @@ class HoldTest {
     assertThat(last(Request.Release.class).maxHold()).isEqualTo(isSent);
   }
 
-  /** A peer of the former version refuses a release under the name that the client gave. */
-  @Test
-  void holdThatAPresentLeaderRenamedIsReleasedUnderThatName() {
-    Lease lease = script.held(client.lock("x").owner("import"), 4);
-    CompletableFuture<Void> releasing = lease.releaseAsync();
-    refuseRelease();
-    script.line().answer(Request.GetLock.class, heldBy("import #9", 4));
-    assertThat(last(Request.Release.class).owner()).isEqualTo("import #9");
-    assertThat(releasing).isNotDone();
-    script.line().answer(Request.Release.class, new Reply.Released("x"));
-    assertThat(releasing).isCompleted();
-  }
-
   /** A leader of the former version takes an acquire under the name of a hold for its retry. */
   @Test
   void secondAcquireOfAnOwnerAvoidsTheNamesThatAPresentLeaderGives() {
@@ -177,7 +161,6 @@ class HoldTest {
     Lease lease = script.held(client.lock("x").owner("import"), 4);
     CompletableFuture<Void> releasing = lease.releaseAsync();
     refuseRelease();
-    script.line().answer(Request.GetLock.class, heldBy("import #9", 5));
     assertThat(script.line().all(Request.Release.class)).hasSize(1);
     assertThat(releasing)
         .failsWithin(Duration.ZERO)
@@ -189,23 +172,6 @@ class HoldTest {
     script
         .line()
         .answer(Request.Release.class, Reply.Failed.of(ErrorCode.NOT_HOLDER, "it does not hold x"));
-  }
-
-  private static Reply heldBy(String owner, long token) {
-    Holder holder =
-        new Holder(
-            Script.SESSION,
-            owner,
-            new FencingToken(token),
-            AcquireMode.exclusive(),
-            0,
-            false,
-            0,
-            "",
-            false,
-            0,
-            false);
-    return new Reply.LockState("x", 0, token, List.of(holder), List.of(), 0, null, 100);
   }
 
   @Test

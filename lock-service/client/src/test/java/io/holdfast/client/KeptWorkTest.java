@@ -115,9 +115,6 @@ class KeptWorkTest {
   void aLossThatTheServiceReportsAtTheReleaseFailsTheCall(ErrorCode loss) {
     CompletableFuture<String> result = workUntilItsRelease();
     script.line().answer(Request.Release.class, Reply.Failed.of(loss, "gone"));
-    if (loss == ErrorCode.NOT_HOLDER) {
-      script.line().answer(Request.GetLock.class, Reply.Failed.of(ErrorCode.FORBIDDEN, "no"));
-    }
     assertThat(result)
         .failsWithin(Duration.ZERO)
         .withThrowableThat()

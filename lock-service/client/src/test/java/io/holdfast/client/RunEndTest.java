@@ -82,7 +82,6 @@ class RunEndTest {
     script.line().answer(Request.Release.class, Reply.Failed.of(ErrorCode.REQUEST_TOO_OLD, "old"));
     assertThat(sent()).isEqualTo(RunOutcome.SUCCEEDED);
     script.line().answer(Request.Release.class, Reply.Failed.of(ErrorCode.NOT_HOLDER, "gone"));
-    script.line().answer(Request.GetLock.class, Reply.Failed.of(ErrorCode.FORBIDDEN, "no"));
 
     assertFails(success, OutcomeUnknownException.class);
   }

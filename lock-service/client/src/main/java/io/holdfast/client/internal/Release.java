@@ -2,7 +2,6 @@ package io.holdfast.client.internal;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Grant;
-import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * its token, so a retry under a new request id is safe.
  */
 final class Release implements Completion<Reply> {
-  /** For a hold whose owner is unknown. Above feature level 0, the token alone identifies it. */
+  /** For a hold whose owner is unknown. The token alone identifies it. */
   private static final String ANY_OWNER = "unknown";
 
   /**
@@ -49,9 +48,6 @@ final class Release implements Completion<Reply> {
 
   /** That of the terms, or 0 once the service has refused it. */
   private long keepMillis;
-
-  /** The owner at the service; null until a {@code not-holder} response casts doubt on it. */
-  private @Nullable String confirmedOwner;
 
   private boolean freesName = true;
 
@@ -87,7 +83,6 @@ final class Release implements Completion<Reply> {
   /** Acknowledges a loss, so that keep-alives stop listing it. */
   static Release ofLost(SessionCore session, Grant grant) {
     Release release = new Release(session, grant, ANY_OWNER, null, Terms.PLAIN, Ignored.INSTANCE);
-    release.confirmedOwner = ANY_OWNER;
     release.freesName = false;
     return release;
   }
@@ -120,7 +115,6 @@ final class Release implements Completion<Reply> {
   }
 
   private RequestSequence.Template template() {
-    String named = confirmedOwner == null ? owner : confirmedOwner;
     long keep = keepMillis;
     return (id, below) ->
         new Request.Release(
@@ -128,7 +122,7 @@ final class Release implements Completion<Reply> {
             id,
             below,
             grant.lock(),
-            named,
+            owner,
             grant.token(),
             keep,
             terms.outcome(),
@@ -159,7 +153,7 @@ final class Release implements Completion<Reply> {
     } else if (session.sequence().isOpen(sequence)) {
       takeCaller().failed(failure); // Only the caller's time is over.
     } else if (error == ErrorCode.NOT_HOLDER) {
-      notHeld(failure);
+      wasGone(failure);
     } else if (error == ErrorCode.REQUEST_TOO_OLD && uncertain == null) {
       uncertain = failure;
       send();
@@ -184,41 +178,6 @@ final class Release implements Completion<Reply> {
       session.schedule(keepMillis * 1_000_000, this::send);
       keepMillis = 0;
     }
-  }
-
-  /**
-   * A leader of the first release also answers {@code not-holder} if only the owner differs, and a
-   * newer leader before it may have renamed the hold. So the owner of the token is read once.
-   */
-  private void notHeld(CallFailure refusal) {
-    if (confirmedOwner != null) {
-      wasGone(refusal);
-      return;
-    }
-    session.call(
-        (id, below) -> new Request.GetLock(grant.lock(), false),
-        new Completion<>() {
-          @Override
-          public void succeeded(Reply reply) {
-            for (Holder holder : session.holdersIn(reply)) {
-              if (holder.token().value() == grant.token() && !holder.owner().equals(owner)) {
-                confirmedOwner = holder.owner();
-                send();
-                return;
-              }
-            }
-            wasGone(refusal);
-          }
-
-          @Override
-          public void failed(CallFailure failure) {
-            if (failure.detail().error() == ErrorCode.FORBIDDEN || session.hasEnded()) {
-              wasGone(refusal);
-            } else {
-              retry(uncertain == null ? refusal : uncertain);
-            }
-          }
-        });
   }
 
   private void wasGone(CallFailure refusal) {

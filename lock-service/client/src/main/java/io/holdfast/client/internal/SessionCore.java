@@ -4,7 +4,6 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
-import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.internal.LeaseCore.Loss;
@@ -421,13 +420,6 @@ public final class SessionCore {
 
   Reconciler holds() {
     return holds;
-  }
-
-  /** The holds of this session in the response to a read of a lock. */
-  List<Holder> holdersIn(Reply reply) {
-    return reply instanceof Reply.LockState lock
-        ? lock.holders().stream().filter(it -> it.session() == id && !it.kept()).toList()
-        : List.of();
   }
 
   long backoffNanos(int failures) {
