@@ -14,10 +14,10 @@ public final class CandidateWaiter {
   /**
    * The waiter of a campaign.
    *
-   * @param owner unique in its session, so that deadlock detection joins no two campaigns
+   * @param name unique in its session, so that deadlock detection joins no two campaigns
    */
-  public static String of(String owner) {
-    return PREFIX + owner;
+  public static String of(String name) {
+    return PREFIX + name;
   }
 
   /** Whether this waiter is a campaign's. */

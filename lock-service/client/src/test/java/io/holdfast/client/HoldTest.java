@@ -31,11 +31,13 @@ class HoldTest {
 
   @Test
   void campaignsAreMarkedInTheirWaiter() {
-    Lease unused = script.held(client.lock("x"), 4);
     client.election("a").stand(me -> {});
-    assertThat(last(Request.Acquire.class).waiter()).isEqualTo("holdfast-election:h-2");
+    String first = last(Request.Acquire.class).waiter();
+    assertThat(first).startsWith("holdfast-election:");
     assertThat(client.election("b").campaignAsync()).isNotDone();
-    assertThat(last(Request.Acquire.class).waiter()).isEqualTo("holdfast-election:h-3");
+    assertThat(last(Request.Acquire.class).waiter())
+        .startsWith("holdfast-election:")
+        .isNotEqualTo(first);
   }
 
   @Test
@@ -145,15 +147,12 @@ class HoldTest {
     assertThat(last(Request.Release.class).maxHold()).isEqualTo(isSent);
   }
 
-  /** A leader of the former version takes an acquire under the name of a hold for its retry. */
   @Test
-  void secondAcquireOfAnOwnerAvoidsTheNamesThatAPresentLeaderGives() {
+  void secondAcquireOfAnOwnerHasTheSameOwner() {
     Lease unused = script.held(client.lock("x").owner("import"), 4);
-    Request.Acquire first = last(Request.Acquire.class);
-    CompletableFuture<Lease> unusedSecond = client.lock("x").owner("import").acquireAsync();
-    assertThat(last(Request.Acquire.class).owner())
-        .isNotEqualTo(first.owner())
-        .doesNotMatch("import #[0-9]+");
+    assertThat(client.lock("x").owner("import").acquireAsync()).isNotDone();
+    assertThat(script.line().all(Request.Acquire.class)).hasSize(2);
+    assertThat(last(Request.Acquire.class).owner()).isEqualTo("import");
   }
 
   @Test

@@ -283,7 +283,7 @@ class RetryTest {
 
     String first = ((Request.Acquire) cancelled.request()).owner();
     assertThat(first).isEqualTo("billing");
-    assertThat(((Request.Acquire) second.request()).owner()).startsWith("billing #");
+    assertThat(((Request.Acquire) second.request()).owner()).isEqualTo(first);
     script.line().answer(cancelled, granted("x", 6));
     Request.Release release = (Request.Release) script.line().last(Request.Release.class).request();
     assertThat(release.owner()).isEqualTo(first);
@@ -291,10 +291,6 @@ class RetryTest {
     script.line().answer(second, granted("x", 7));
     assertThat(acquiring.join().isValid()).isTrue();
     assertThat(script.line().all(Request.Release.class)).hasSize(1);
-
-    CompletableFuture<Lease> unused = lock.acquireAsync();
-    Request.Acquire third = (Request.Acquire) script.line().last(Request.Acquire.class).request();
-    assertThat(third.owner()).as("the name is free again").isEqualTo("billing");
   }
 
   @Test

@@ -87,7 +87,8 @@ final class AcquireRequest implements Completion<Reply> {
     this.runtime = runtime;
     this.session = session;
     this.sequence = session.sequence().next();
-    this.owner = session.leases().names().take(wish.locks(), wish.terms().owner(), thread);
+    String label = wish.terms().owner();
+    this.owner = label == null ? session.leases().defaultOwner(thread) : label;
     this.waiter = namesWaiter ? thread : null;
     this.notGranted = Moment.now(runtime);
   }
@@ -138,7 +139,9 @@ final class AcquireRequest implements Completion<Reply> {
     HoldTerms terms = wish.terms();
     long waitMillis = acquisition.waitMillisLeft();
     String declared =
-        terms.releaser() == HoldTerms.Releaser.CANDIDATE ? CandidateWaiter.of(owner) : waiter;
+        terms.releaser() == HoldTerms.Releaser.CANDIDATE
+            ? CandidateWaiter.of(Long.toString(sequence))
+            : waiter;
     using = waitMillis != 0 ? session.leases().cachedInUseBy(waiter) : List.of();
     if (wish.all()) {
       return new Request.AcquireAll(
@@ -201,7 +204,6 @@ final class AcquireRequest implements Completion<Reply> {
       forgotten();
     } else if (isInTheWayOfItself(failure)) {
       settle();
-      freeNames();
       runtime.schedule(LEFTOVER_NANOS, () -> end(new Outcome.Retry()));
     } else {
       refused(failure);
@@ -214,7 +216,6 @@ final class AcquireRequest implements Completion<Reply> {
    */
   private void forgotten() {
     settle();
-    freeNames();
     end(new Outcome.Retry());
   }
 
@@ -304,7 +305,7 @@ final class AcquireRequest implements Completion<Reply> {
         RunOutcome outcome = report.attempt() == null ? null : RunOutcome.GIVEN_BACK;
         session.release(grant, owner, waiter, new Release.Terms(0, outcome), Ignored.INSTANCE);
       }
-      end(new Outcome.Retry()); // The name stays reserved until its hold is gone.
+      end(new Outcome.Retry());
       return;
     }
     List<LeaseCore> leases = new ArrayList<>(grants.size());
@@ -388,22 +389,12 @@ final class AcquireRequest implements Completion<Reply> {
 
   private void notGranted(@Nullable Skip why) {
     settle();
-    freeNames();
     end(new Outcome.Answered(List.of(), why));
   }
 
   private void refused(CallFailure failure) {
     settle();
-    if (failure.kind() == CallFailure.Kind.REFUSED) {
-      freeNames();
-    }
     fail(failure);
-  }
-
-  private void freeNames() {
-    for (String lock : wish.locks()) {
-      session.leases().names().free(lock, owner);
-    }
   }
 
   boolean isQueued() {

@@ -49,8 +49,6 @@ final class Release implements Completion<Reply> {
   /** That of the terms, or 0 once the service has refused it. */
   private long keepMillis;
 
-  private boolean freesName = true;
-
   /** Null once the caller has a result. */
   private @Nullable Completion<Reply> caller;
 
@@ -82,9 +80,7 @@ final class Release implements Completion<Reply> {
 
   /** Acknowledges a loss, so that keep-alives stop listing it. */
   static Release ofLost(SessionCore session, Grant grant) {
-    Release release = new Release(session, grant, ANY_OWNER, null, Terms.PLAIN, Ignored.INSTANCE);
-    release.freesName = false;
-    return release;
+    return new Release(session, grant, ANY_OWNER, null, Terms.PLAIN, Ignored.INSTANCE);
   }
 
   Grant grant() {
@@ -140,7 +136,7 @@ final class Release implements Completion<Reply> {
 
   @Override
   public void succeeded(Reply reply) {
-    gone();
+    end();
     takeCaller().succeeded(reply);
   }
 
@@ -181,15 +177,8 @@ final class Release implements Completion<Reply> {
   }
 
   private void wasGone(CallFailure refusal) {
-    gone();
-    takeCaller().failed(uncertain == null ? refusal : uncertain);
-  }
-
-  private void gone() {
-    if (freesName) {
-      session.leases().names().free(grant.lock(), owner);
-    }
     end();
+    takeCaller().failed(uncertain == null ? refusal : uncertain);
   }
 
   private void end() {

@@ -17,13 +17,13 @@ final class SessionLeases {
   private static final long LOOK_NANOS = 10_000_000_000L;
 
   private final Set<LeaseCore> leases = new LinkedHashSet<>();
-  private final HoldNames names = new HoldNames();
   private final Map<Grant, CachedHold> cached = new LinkedHashMap<>();
   private long lookedNanos;
+  private long unnamed;
 
-  /** The unique owner names of its holds at the service. */
-  HoldNames names() {
-    return names;
+  /** The owner for an acquire that names none. */
+  String defaultOwner(@Nullable String thread) {
+    return (thread == null ? "h" : thread) + "-" + ++unnamed;
   }
 
   boolean isEmpty() {
@@ -116,7 +116,6 @@ final class SessionLeases {
   void taken(Grant hold, Loss why) {
     for (LeaseCore lease : all()) {
       if (lease.grant().equals(hold) && leases.remove(lease)) {
-        names.free(lease.lock(), lease.owner());
         lease.lost(why);
       }
     }
