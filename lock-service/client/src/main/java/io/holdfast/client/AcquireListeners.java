@@ -1,9 +1,9 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Limits;
-import io.holdfast.client.internal.Acquisition.Wish;
-import io.holdfast.client.internal.ClientLog;
-import io.holdfast.client.internal.SessionCore;
+import io.holdfast.client.internal.acquiring.Acquisition.Wish;
+import io.holdfast.client.internal.common.ClientLog;
+import io.holdfast.client.internal.session.SessionCore;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

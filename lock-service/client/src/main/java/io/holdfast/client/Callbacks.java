@@ -1,6 +1,6 @@
 package io.holdfast.client;
 
-import io.holdfast.client.internal.ClientLog;
+import io.holdfast.client.internal.common.ClientLog;
 import java.lang.System.Logger.Level;
 import java.util.Arrays;
 import java.util.Collections;

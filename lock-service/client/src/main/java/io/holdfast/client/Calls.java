@@ -1,10 +1,10 @@
 package io.holdfast.client;
 
-import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientCore;
-import io.holdfast.client.internal.Completion;
-import io.holdfast.client.internal.CoreSettings;
-import io.holdfast.client.internal.LockCache;
+import io.holdfast.client.internal.cache.LockCache;
+import io.holdfast.client.internal.common.CallFailure;
+import io.holdfast.client.internal.common.Completion;
+import io.holdfast.client.internal.common.CoreSettings;
 import io.holdfast.client.internal.net.NioRuntime;
 import io.holdfast.client.spi.ClientRuntime;
 import java.util.concurrent.CompletableFuture;

@@ -1,14 +1,14 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Limits;
-import io.holdfast.client.internal.Acquisition;
-import io.holdfast.client.internal.Acquisition.Wish;
-import io.holdfast.client.internal.CallFailure;
-import io.holdfast.client.internal.ClientLog;
-import io.holdfast.client.internal.Completion;
-import io.holdfast.client.internal.HoldTerms;
-import io.holdfast.client.internal.LeaseCore;
-import io.holdfast.client.internal.SessionCore;
+import io.holdfast.client.internal.acquiring.Acquisition;
+import io.holdfast.client.internal.acquiring.Acquisition.Wish;
+import io.holdfast.client.internal.common.CallFailure;
+import io.holdfast.client.internal.common.ClientLog;
+import io.holdfast.client.internal.common.Completion;
+import io.holdfast.client.internal.session.HoldTerms;
+import io.holdfast.client.internal.session.LeaseCore;
+import io.holdfast.client.internal.session.SessionCore;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Objects;

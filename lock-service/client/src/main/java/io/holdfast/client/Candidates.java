@@ -1,6 +1,6 @@
 package io.holdfast.client;
 
-import io.holdfast.client.internal.SessionCore;
+import io.holdfast.client.internal.session.SessionCore;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

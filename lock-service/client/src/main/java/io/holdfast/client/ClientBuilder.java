@@ -2,10 +2,10 @@ package io.holdfast.client;
 
 import io.holdfast.api.Limits;
 import io.holdfast.api.Names;
-import io.holdfast.client.internal.ClientLog;
-import io.holdfast.client.internal.CoreSettings;
-import io.holdfast.client.internal.Credentials;
-import io.holdfast.client.internal.LockCache;
+import io.holdfast.client.internal.cache.LockCache;
+import io.holdfast.client.internal.common.ClientLog;
+import io.holdfast.client.internal.common.CoreSettings;
+import io.holdfast.client.internal.common.Credentials;
 import io.holdfast.client.internal.files.Environment;
 import io.holdfast.client.internal.files.Reread;
 import io.holdfast.client.internal.files.TlsFiles;

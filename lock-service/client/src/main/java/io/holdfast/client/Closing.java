@@ -1,9 +1,9 @@
 package io.holdfast.client;
 
-import io.holdfast.client.internal.CallFailure;
-import io.holdfast.client.internal.Completion;
-import io.holdfast.client.internal.Holding;
-import io.holdfast.client.internal.ScopedWork;
+import io.holdfast.client.internal.common.CallFailure;
+import io.holdfast.client.internal.common.Completion;
+import io.holdfast.client.internal.session.Holding;
+import io.holdfast.client.internal.session.ScopedWork;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -1,14 +1,14 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Skip;
-import io.holdfast.client.internal.Acquisition;
-import io.holdfast.client.internal.Acquisition.Wish;
-import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientCore;
-import io.holdfast.client.internal.Completion;
-import io.holdfast.client.internal.Holding;
-import io.holdfast.client.internal.LocalLease;
-import io.holdfast.client.internal.LockCache;
+import io.holdfast.client.internal.acquiring.Acquisition;
+import io.holdfast.client.internal.acquiring.Acquisition.Wish;
+import io.holdfast.client.internal.cache.LocalLease;
+import io.holdfast.client.internal.cache.LockCache;
+import io.holdfast.client.internal.common.CallFailure;
+import io.holdfast.client.internal.common.Completion;
+import io.holdfast.client.internal.session.Holding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

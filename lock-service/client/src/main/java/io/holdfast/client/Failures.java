@@ -2,7 +2,7 @@ package io.holdfast.client;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
-import io.holdfast.client.internal.CallFailure;
+import io.holdfast.client.internal.common.CallFailure;
 
 /** Turns a failure of the core into an exception. */
 final class Failures {

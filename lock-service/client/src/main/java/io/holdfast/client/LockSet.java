@@ -1,8 +1,8 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Limits;
-import io.holdfast.client.internal.Acquisition.Wish;
-import io.holdfast.client.internal.HoldTerms;
+import io.holdfast.client.internal.acquiring.Acquisition.Wish;
+import io.holdfast.client.internal.session.HoldTerms;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.holdfast.client;
 
 import io.holdfast.api.RunOutcome;
-import io.holdfast.client.internal.ClientLog;
+import io.holdfast.client.internal.common.ClientLog;
 import io.holdfast.client.internal.work.ReturnedWork;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

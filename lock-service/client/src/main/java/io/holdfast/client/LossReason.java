@@ -1,6 +1,6 @@
 package io.holdfast.client;
 
-import io.holdfast.client.internal.LeaseCore;
+import io.holdfast.client.internal.session.LeaseCore;
 
 /** Why a lease is lost. */
 public enum LossReason {

@@ -1,12 +1,12 @@
 package io.holdfast.client;
 
 import io.holdfast.client.LockObserver.Outcome;
-import io.holdfast.client.internal.Acquisition.Wish;
-import io.holdfast.client.internal.CallFailure;
-import io.holdfast.client.internal.ClientLog;
-import io.holdfast.client.internal.Completion;
-import io.holdfast.client.internal.Holding;
-import io.holdfast.client.internal.LeaseCore;
+import io.holdfast.client.internal.acquiring.Acquisition.Wish;
+import io.holdfast.client.internal.common.CallFailure;
+import io.holdfast.client.internal.common.ClientLog;
+import io.holdfast.client.internal.common.Completion;
+import io.holdfast.client.internal.session.Holding;
+import io.holdfast.client.internal.session.LeaseCore;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.holdfast.client;
 
-import io.holdfast.client.internal.CallFailure;
-import io.holdfast.client.internal.ClientLog;
+import io.holdfast.client.internal.common.CallFailure;
+import io.holdfast.client.internal.common.ClientLog;
 import java.lang.System.Logger.Level;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -3,9 +3,9 @@ package io.holdfast.client;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.RunOutcome;
-import io.holdfast.client.internal.CallFailure;
-import io.holdfast.client.internal.Completion;
-import io.holdfast.client.internal.LeaseCore;
+import io.holdfast.client.internal.common.CallFailure;
+import io.holdfast.client.internal.common.Completion;
+import io.holdfast.client.internal.session.LeaseCore;
 
 /**
  * The release of a lease with a period, and what its caller learns. A success is reported as

@@ -1,7 +1,7 @@
 package io.holdfast.client;
 
-import io.holdfast.client.internal.Completion;
-import io.holdfast.client.internal.SessionCore;
+import io.holdfast.client.internal.common.Completion;
+import io.holdfast.client.internal.session.SessionCore;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

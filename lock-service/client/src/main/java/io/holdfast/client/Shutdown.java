@@ -1,6 +1,6 @@
 package io.holdfast.client;
 
-import io.holdfast.client.internal.CallFailure;
+import io.holdfast.client.internal.common.CallFailure;
 import org.jspecify.annotations.Nullable;
 
 /**

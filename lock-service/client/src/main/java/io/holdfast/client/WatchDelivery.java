@@ -1,8 +1,8 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Event;
-import io.holdfast.client.internal.CallFailure;
-import io.holdfast.client.internal.WatchCore;
+import io.holdfast.client.internal.common.CallFailure;
+import io.holdfast.client.internal.watch.WatchCore;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.concurrent.Executor;

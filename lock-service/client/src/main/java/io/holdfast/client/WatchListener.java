@@ -1,7 +1,7 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Event;
-import io.holdfast.client.internal.ClientLog;
+import io.holdfast.client.internal.common.ClientLog;
 import java.lang.System.Logger.Level;
 
 /**

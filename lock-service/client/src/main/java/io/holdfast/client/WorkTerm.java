@@ -1,10 +1,10 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Reply;
-import io.holdfast.client.internal.ClientLog;
-import io.holdfast.client.internal.Ignored;
-import io.holdfast.client.internal.LeaseCore;
-import io.holdfast.client.internal.ScopedWork;
+import io.holdfast.client.internal.common.ClientLog;
+import io.holdfast.client.internal.common.Ignored;
+import io.holdfast.client.internal.session.LeaseCore;
+import io.holdfast.client.internal.session.ScopedWork;
 import io.holdfast.client.internal.work.Workers;
 import java.lang.System.Logger.Level;
 import java.util.List;

@@ -26,7 +26,14 @@ class ClientArchitectureTest {
   void coreReachesNoClockThreadSocketOrRandomSource() {
     noClasses()
         .that()
-        .resideInAPackage("io.holdfast.client.internal")
+        .resideInAnyPackage(
+            "io.holdfast.client.internal",
+            "io.holdfast.client.internal.common",
+            "io.holdfast.client.internal.routing",
+            "io.holdfast.client.internal.session",
+            "io.holdfast.client.internal.watch",
+            "io.holdfast.client.internal.acquiring",
+            "io.holdfast.client.internal.cache")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("java.net..", "java.nio.channels..", "java.util.concurrent..")

@@ -28,7 +28,7 @@ class ConformanceIT {
 
   private static final Edit NEW_ID_ON_RETRY =
       new Edit(
-          CLIENT + "AcquireRequest.java",
+          CLIENT + "acquiring/AcquireRequest.java",
           List.of("  private Request request(RequestId id, long acknowledgedBelow) {"),
           List.of(
               "  private int attempts;",
@@ -37,7 +37,7 @@ class ConformanceIT {
 
   private static final Edit FORGETS_AFTER_CANCEL_WAIT =
       new Edit(
-          CLIENT + "AcquireRequest.java",
+          CLIENT + "acquiring/AcquireRequest.java",
           List.of("      case SENT -> {", "        if (!mayTakeEffect()) {"),
           List.of(
               "      case SENT -> {",
@@ -47,7 +47,7 @@ class ConformanceIT {
 
   private static final Edit NONCE_OF_PROCESS_AND_CLOCK =
       new Edit(
-          CLIENT + "SessionOpening.java",
+          CLIENT + "session/SessionOpening.java",
           List.of(
               "    String nonce = Long.toHexString(random) + \"-\" + Long.toHexString(runtime.random().nextLong());"),
           List.of(

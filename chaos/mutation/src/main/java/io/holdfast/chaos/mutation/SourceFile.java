@@ -30,7 +30,7 @@ record SourceFile(String path) {
    */
   static final Set<String> NOT_SIMULATED =
       Set.of(
-          "client.internal.ClientLog",
+          "client.internal.common.ClientLog",
           "client.internal.manual",
           "client.internal.net",
           "raft.driver.NodeRunner",

@@ -4,7 +4,22 @@ import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
-import io.holdfast.client.internal.Acquisition.Wish;
+import io.holdfast.client.internal.acquiring.AcquireContext;
+import io.holdfast.client.internal.acquiring.Acquisition;
+import io.holdfast.client.internal.acquiring.Acquisition.Wish;
+import io.holdfast.client.internal.common.CallFailure;
+import io.holdfast.client.internal.common.Completion;
+import io.holdfast.client.internal.common.CoreListener;
+import io.holdfast.client.internal.common.CoreSettings;
+import io.holdfast.client.internal.routing.Call;
+import io.holdfast.client.internal.routing.Link;
+import io.holdfast.client.internal.session.HoldTerms;
+import io.holdfast.client.internal.session.LeaseCore;
+import io.holdfast.client.internal.session.ScopedWork;
+import io.holdfast.client.internal.session.SessionCore;
+import io.holdfast.client.internal.session.SessionOpening;
+import io.holdfast.client.internal.watch.WatchCore;
+import io.holdfast.client.internal.watch.WatchPulse;
 import io.holdfast.client.spi.ClientRuntime;
 import io.holdfast.client.spi.Connector;
 import java.util.ArrayList;
@@ -19,15 +34,12 @@ import org.jspecify.annotations.Nullable;
  * A client without threads: everything happens inside tasks of the runtime, and every method must
  * be called from one. The same inputs at the same times give the same outputs.
  */
-public final class ClientCore implements Link.Owner {
-  final ClientRuntime runtime;
-  final CoreSettings settings;
-  final CoreListener listener;
-  final Link link;
-
-  /** The acquires that stand by, and plain ones from their first pause. */
-  final Set<Acquisition> standbys = new LinkedHashSet<>();
-
+public final class ClientCore implements Link.Owner, AcquireContext {
+  private final ClientRuntime runtime;
+  private final CoreSettings settings;
+  private final CoreListener listener;
+  private final Link link;
+  private final Set<Acquisition> standbys = new LinkedHashSet<>();
   private final Set<SessionCore> sessions = new LinkedHashSet<>();
   private final Set<WatchCore> watches = new LinkedHashSet<>();
   private final WatchPulse pulse;
@@ -47,12 +59,33 @@ public final class ClientCore implements Link.Owner {
     this.pulse = new WatchPulse(runtime, link, settings, watches, sessions);
   }
 
-  /**
-   * The shared session; a new one if there is none or it has ended.
-   *
-   * @param ttlMillis its TTL, or 0 for that of the client
-   */
-  SessionCore sharedSession(long ttlMillis) {
+  @Override
+  public ClientRuntime runtime() {
+    return runtime;
+  }
+
+  @Override
+  public CoreSettings settings() {
+    return settings;
+  }
+
+  @Override
+  public CoreListener listener() {
+    return listener;
+  }
+
+  @Override
+  public Link link() {
+    return link;
+  }
+
+  @Override
+  public Set<Acquisition> standbys() {
+    return standbys;
+  }
+
+  @Override
+  public SessionCore sharedSession(long ttlMillis) {
     long ttl = ttlMillis == 0 ? settings.sessionTtlMillis() : ttlMillis;
     SessionCore session = shared.get(ttl);
     if (session == null) {
@@ -86,7 +119,7 @@ public final class ClientCore implements Link.Owner {
   }
 
   /** The TTL of the shared session for these terms. Any thread. */
-  long sharedTtlMillis(HoldTerms terms) {
+  public long sharedTtlMillis(HoldTerms terms) {
     return terms.ttlMillis() == 0 ? settings.sessionTtlMillis() : terms.ttlMillis();
   }
 
@@ -124,7 +157,8 @@ public final class ClientCore implements Link.Owner {
     return standby;
   }
 
-  boolean isClosed() {
+  @Override
+  public boolean isClosed() {
     return closed;
   }
 

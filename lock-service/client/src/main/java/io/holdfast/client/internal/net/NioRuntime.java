@@ -1,6 +1,6 @@
 package io.holdfast.client.internal.net;
 
-import io.holdfast.client.internal.ClientLog;
+import io.holdfast.client.internal.common.ClientLog;
 import io.holdfast.client.spi.ClientRuntime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
