@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.api.Feature;
 import io.holdfast.api.RequestId;
+import io.holdfast.locks.codec.ResultCodec;
 import io.holdfast.locks.command.CommandResult;
 import io.holdfast.locks.command.HoldRef;
 import io.holdfast.locks.command.Limit;
@@ -23,7 +24,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class Answers {
   /** An answer and the fingerprint of the request it was given to. */
-  record Answer(CommandResult result, int fingerprint) {}
+  record Answer(CommandResult result, int fingerprint) {
+    static Answer read(WireReader in) {
+      int fingerprint = in.int32("fingerprint");
+      return new Answer(ResultCodec.read(in), fingerprint);
+    }
+
+    void write(WireWriter out) {
+      ResultCodec.write(out.int32(fingerprint), result);
+    }
+  }
 
   /**
    * What a session can give up next, the least harmful first. The retry of an evicted response is

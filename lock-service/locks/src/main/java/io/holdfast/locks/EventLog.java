@@ -6,10 +6,12 @@ import java.util.List;
 
 /** Events that were not drained yet. They are not part of the replicated state. */
 final class EventLog {
+  static final int EVENTS_MAX = 1 << 20;
+
   private List<LockEvent> events = new ArrayList<>();
 
   void add(LockEvent event) {
-    if (events.size() >= LockStateMachine.UNDRAINED_EVENTS_MAX) {
+    if (events.size() >= EVENTS_MAX) {
       events = new ArrayList<>();
       events.add(new LockEvent.EventsLost(event.index()));
     }

@@ -33,7 +33,7 @@ public final class LockQueries {
    *
    * @param prefix what names must begin with; empty for all
    * @param after only names after this one, which need not exist; empty for the beginning
-   * @param max 1 to {@link LockStateMachine#QUERY_MAX}
+   * @param max 1 to {@link LockList#QUERY_MAX}
    */
   public LockList list(String prefix, String after, int max) {
     LockRanking.requireMax(max);

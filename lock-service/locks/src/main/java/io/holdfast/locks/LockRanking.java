@@ -33,9 +33,9 @@ final class LockRanking {
   }
 
   static void requireMax(int max) {
-    if (max < 1 || max > LockStateMachine.QUERY_MAX) {
+    if (max < 1 || max > LockList.QUERY_MAX) {
       throw new IllegalArgumentException(
-          "max is " + max + "; the allowed range is 1 to " + LockStateMachine.QUERY_MAX);
+          "max is " + max + "; the allowed range is 1 to " + LockList.QUERY_MAX);
     }
   }
 

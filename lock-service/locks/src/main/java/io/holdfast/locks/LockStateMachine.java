@@ -22,12 +22,6 @@ import org.jspecify.annotations.Nullable;
  * also after a restore.
  */
 public final class LockStateMachine implements StateMachine<CommandResult> {
-  /** Events kept for {@link #drainEvents} at most. */
-  public static final int UNDRAINED_EVENTS_MAX = 1 << 20;
-
-  /** Locks or sessions that one query lists at most. */
-  public static final int QUERY_MAX = 10_000;
-
   private static final int PROBLEM_CHARACTERS_MAX = ResultCodec.PROBLEM_BYTES_MAX / 4;
 
   private final EventLog events = new EventLog();
@@ -133,8 +127,8 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   }
 
   /**
-   * The events since the last call, oldest first. If more than {@link #UNDRAINED_EVENTS_MAX} pile
-   * up, one {@link LockEvent.EventsLost} replaces them all. Restoring a snapshot drops them too.
+   * The events since the last call, oldest first. If more than {@code EventLog.EVENTS_MAX} pile up,
+   * one {@link LockEvent.EventsLost} replaces them all. Restoring a snapshot drops them too.
    */
   public List<LockEvent> drainEvents() {
     return events.drain();

@@ -185,7 +185,7 @@ final class RetainedAnswers {
       answers.forEach(
           (id, answer) -> {
             Fields.requestId(out, id);
-            SnapshotFormat.answer(out, answer);
+            answer.write(out);
           });
     }
     forgotten.write(out);
@@ -196,11 +196,11 @@ final class RetainedAnswers {
 
   void read(WireReader in, int level) {
     for (int left = in.number("grants", Integer.MAX_VALUE); left > 0; left--) {
-      putGrant(newId(in), StateBuilder.answer(in));
+      putGrant(newId(in), Answer.read(in));
     }
     long max = Limit.CACHED_KEYS.max();
     for (int left = in.number("generated keys", (int) max); left > 0; left--) {
-      putGenerated(newId(in), StateBuilder.answer(in), max);
+      putGenerated(newId(in), Answer.read(in), max);
     }
     forgotten.read(in);
     if (Feature.RESPONSE_EVICTION.isIn(level)) {

@@ -5,6 +5,7 @@ import io.holdfast.api.SessionEnd;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
 import io.holdfast.locks.view.HoldView;
+import io.holdfast.locks.view.LockList;
 import io.holdfast.locks.view.LostHolds;
 import io.holdfast.locks.view.SessionView;
 import io.holdfast.locks.view.WaitView;
@@ -96,7 +97,7 @@ public final class SessionQueries {
    * Live sessions in the order of ids.
    *
    * @param after only ids above this one
-   * @param max 1 to {@link LockStateMachine#QUERY_MAX}
+   * @param max 1 to {@link LockList#QUERY_MAX}
    */
   public List<SessionView> list(long after, int max) {
     LockRanking.requireMax(max);

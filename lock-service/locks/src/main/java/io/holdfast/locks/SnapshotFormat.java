@@ -124,17 +124,13 @@ final class SnapshotFormat {
     out.number(answers.acknowledgedBelow()).number(answers.sequenceCount());
     for (int at = 0; at < answers.sequenceCount(); at++) {
       out.number(answers.sequenceAt(at));
-      answer(out, answers.answerAt(at));
+      answers.answerAt(at).write(out);
     }
     out.number(answers.keys().size());
     for (Map.Entry<String, Answer> entry : answers.keys().entrySet()) {
       out.text(entry.getKey());
-      answer(out, entry.getValue());
+      entry.getValue().write(out);
     }
-  }
-
-  static void answer(WireWriter out, Answer answer) {
-    ResultCodec.write(out.int32(answer.fingerprint()), answer.result());
   }
 
   byte[] lock(LockRecord lock) {

@@ -213,7 +213,7 @@ final class StateBuilder {
         throw new WireException("sequence " + number + " is out of order");
       }
       last = number;
-      answers.put(RequestId.of(number), answer(in), UNBOUNDED);
+      answers.put(RequestId.of(number), Answer.read(in), UNBOUNDED);
     }
     int keys = in.number("keys", (int) Limit.CACHED_KEYS.max());
     for (int at = 0; at < keys; at++) {
@@ -221,7 +221,7 @@ final class StateBuilder {
       if (answers.get(key) != null) {
         throw new WireException("key " + key + " has two stored responses");
       }
-      answers.put(key, answer(in), UNBOUNDED);
+      answers.put(key, Answer.read(in), UNBOUNDED);
     }
   }
 
@@ -229,11 +229,6 @@ final class StateBuilder {
       LimitsInForce.DEFAULTS
           .with(Limit.CACHED_ANSWERS, Limit.CACHED_ANSWERS.max())
           .with(Limit.CACHED_KEYS, Limit.CACHED_KEYS.max());
-
-  static Answer answer(WireReader in) {
-    int fingerprint = in.int32("fingerprint");
-    return new Answer(ResultCodec.read(in), fingerprint);
-  }
 
   private ReadWait readWait(WireReader in, SessionRecord session) {
     long queuedAt = in.number("queuedAt");

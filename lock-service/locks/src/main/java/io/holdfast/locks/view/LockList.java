@@ -9,6 +9,9 @@ import java.util.List;
  * @param more whether others are left out
  */
 public record LockList(List<LockView> locks, boolean more) {
+  /** Locks, jobs or sessions that one query lists at most. */
+  public static final int QUERY_MAX = 10_000;
+
   public LockList {
     locks = List.copyOf(locks);
   }

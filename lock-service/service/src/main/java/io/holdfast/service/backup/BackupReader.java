@@ -3,6 +3,7 @@ package io.holdfast.service.backup;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.codec.UnknownVersionException;
 import io.holdfast.locks.command.Limit;
+import io.holdfast.locks.view.LockList;
 import io.holdfast.locks.view.SessionView;
 import io.holdfast.raft.spi.StateMachine;
 import io.holdfast.raft.wire.WireReader;
@@ -45,12 +46,12 @@ public final class BackupReader {
     /** The longest TTL of the sessions in the backup. */
     public long longestTtlMillis() {
       long longest = 0;
-      List<SessionView> page = machine.sessions().list(0, LockStateMachine.QUERY_MAX);
+      List<SessionView> page = machine.sessions().list(0, LockList.QUERY_MAX);
       while (!page.isEmpty()) {
         for (SessionView session : page) {
           longest = Math.max(longest, session.ttlMillis());
         }
-        page = machine.sessions().list(page.get(page.size() - 1).id(), LockStateMachine.QUERY_MAX);
+        page = machine.sessions().list(page.get(page.size() - 1).id(), LockList.QUERY_MAX);
       }
       return longest;
     }
