@@ -40,7 +40,7 @@ final class Acquiring {
     if (refusal != null) {
       return refusal;
     }
-    if (state().isFormer()) {
+    if (state().rules.identifiesByOwner()) {
       CommandResult answer = formerOwners.answer(acquire, request, locks, mayWait);
       if (answer != null) {
         return answer;
@@ -79,7 +79,7 @@ final class Acquiring {
       AcquireMode mode = acquire.mode(at);
       if (lock != null
           && !(lock.waiterCount == 0 && lock.fits(mode))
-          && !lock.fitsAfterRecall(mode, state().level)) {
+          && !lock.fitsAfterRecall(mode, state().rules)) {
         return false;
       }
     }
@@ -191,7 +191,7 @@ final class Acquiring {
       refusal = refusalOfRoom(acquire, locks);
     }
     if (refusal == null && acquire.waitMillis() != Command.NO_WAIT) {
-      refusal = new DeadlockSearch(state().level).refusal(acquire, locks);
+      refusal = new DeadlockSearch(state().rules).refusal(acquire, locks);
     }
     if (refusal != null) {
       return refusal;

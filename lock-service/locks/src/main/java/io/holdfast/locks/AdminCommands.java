@@ -31,7 +31,7 @@ final class AdminCommands {
     }
     state.limits = changed;
     state.ended.trim(changed.get(Limit.ENDED_SESSIONS));
-    state.adminAnswers.trim(changed.get(Limit.ADMIN_ANSWERS), state.retains());
+    state.adminAnswers.trim(changed.get(Limit.ADMIN_ANSWERS), state.rules.retains());
     return new CommandResult.Configured(changed);
   }
 
@@ -39,8 +39,8 @@ final class AdminCommands {
     if (level > CommandCodec.LEVEL_MAX) {
       throw new UnknownVersionException("entry " + step.index() + " of the log", level);
     }
-    step.state().level = Math.max(step.state().level, level);
-    return new CommandResult.Activated(step.state().level);
+    step.state().rules = Rules.at(Math.max(step.state().level(), level));
+    return new CommandResult.Activated(step.state().level());
   }
 
   CommandResult recordTime(Command.RecordTime record) {

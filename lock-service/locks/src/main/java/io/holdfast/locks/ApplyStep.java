@@ -2,7 +2,6 @@ package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Event;
-import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Skip;
@@ -77,7 +76,7 @@ final class ApplyStep {
     long max = state.bytesMax();
     long before = state.chargedBytes();
     int left =
-        Feature.EVICTION_BY_BYTES.isIn(state.level)
+        state.rules.evictsIdleLocksByBytes()
             ? State.FORGET_PER_LOCK_MAX * Math.max(1, needed.length)
             : 0;
     LockRecord idle = state.locks.oldestIdle();

@@ -61,6 +61,6 @@ final class CycleWait {
     for (int at = 0; at < locks.length; at++) {
       locks[at] = state.locks.get(acquire.lock(at));
     }
-    return new DeadlockSearch(state.level, timedOutMillis).refusal(acquire, locks) != null;
+    return new DeadlockSearch(state.rules, timedOutMillis).refusal(acquire, locks) != null;
   }
 }

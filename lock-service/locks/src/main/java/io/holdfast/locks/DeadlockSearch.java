@@ -1,7 +1,6 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
-import io.holdfast.api.Feature;
 import io.holdfast.locks.command.CommandResult;
 import io.holdfast.locks.command.HoldRef;
 import java.util.ArrayDeque;
@@ -33,22 +32,11 @@ import org.jspecify.annotations.Nullable;
  * overtake} that. Either of the two may thus be granted first. If its actor has another wait, that
  * grant can close a cycle, which is not found.
  *
- * <p>The search looks at no more than {@link #STEPS_MAX} holders and queue entries, so that one
- * command has a bounded cost; it does not find a cycle that needs more, and the waits of such a
- * cycle end by their time limits.
+ * <p>The search looks at no more than {@link Rules#deadlockStepsMax} holders and queue entries, so
+ * that one command has a bounded cost; it does not find a cycle that needs more, and the waits of
+ * such a cycle end by their time limits.
  */
 final class DeadlockSearch {
-  static final int STEPS_MAX = 2_000;
-
-  /**
-   * Peers of the first release search further, and all peers must decide alike while one of them is
-   * there.
-   */
-  private static final int FORMER_STEPS_MAX = 10_000;
-
-  /** They pass over all nodes repeatedly to free them, and give up after this many passes. */
-  private static final int FORMER_PASSES_MAX = 100;
-
   private static final int ROOM_FOR_ALL = Integer.MAX_VALUE;
 
   /** A node: what it needs, and how the search for the cycle reached it. */
@@ -98,9 +86,7 @@ final class DeadlockSearch {
 
   private record Edge(Need need, Node needed, int permits) {}
 
-  private final boolean former;
-  private final boolean looksPastTries;
-  private final boolean looksPastMultiLocks;
+  private final Rules rules;
   private final long timedOutMillis;
 
   /** By actor, or by wait if it has none. */
@@ -114,19 +100,14 @@ final class DeadlockSearch {
 
   private @Nullable Node askingNode;
 
-  /**
-   * @param level the feature level in force
-   */
-  DeadlockSearch(int level) {
-    this(level, 0);
+  DeadlockSearch(Rules rules) {
+    this(rules, 0);
   }
 
   /** A search as if all waits with a time limit of at most {@code timedOutMillis} had ended. */
-  DeadlockSearch(int level, long timedOutMillis) {
+  DeadlockSearch(Rules rules, long timedOutMillis) {
     this.timedOutMillis = timedOutMillis;
-    this.former = !Feature.SEPARATE_HOLDS.isIn(level);
-    this.looksPastTries = Feature.TRANSPARENT_TRIES.isIn(level);
-    this.looksPastMultiLocks = Feature.OVERTAKING.isIn(level);
+    this.rules = rules;
   }
 
   CommandResult.@Nullable Deadlock refusal(AcquireRequest acquire, @Nullable LockRecord[] locks) {
@@ -149,23 +130,19 @@ final class DeadlockSearch {
   }
 
   /** Whether a request that waits already is part of a cycle, as after a lowered limit. */
-  static boolean isOnCycle(Wait wait, int level) {
-    DeadlockSearch search = new DeadlockSearch(level);
+  static boolean isOnCycle(Wait wait, Rules rules) {
+    DeadlockSearch search = new DeadlockSearch(rules);
     return search.search(search.node(wait)) != null;
   }
 
   private CommandResult.@Nullable Deadlock search(Node start) {
     while (!toExpand.isEmpty()) {
       expand(toExpand.remove());
-      if (steps > stepsMax()) {
+      if (steps > rules.deadlockStepsMax()) {
         return null;
       }
     }
     return settle() && !start.free ? cycle(start) : null;
-  }
-
-  private int stepsMax() {
-    return former ? FORMER_STEPS_MAX : STEPS_MAX;
   }
 
   private Node node(Object key, SessionRecord session, String owner) {
@@ -186,8 +163,8 @@ final class DeadlockSearch {
   private void expand(Object key) {
     Node node = nodes.get(key);
     if (key instanceof Actor actor) {
-      steps += former ? node.session.waitCount() : actor.waitCount();
-      if (steps <= stepsMax()) {
+      steps += rules.countsWaitsOfWholeSession() ? node.session.waitCount() : actor.waitCount();
+      if (steps <= rules.deadlockStepsMax()) {
         actor.waitsByPlace().forEach(wait -> addNeeds(node, wait));
       }
     } else {
@@ -212,7 +189,7 @@ final class DeadlockSearch {
   private void addNeeds(Node node, LockRecord lock, @Nullable QueueEntry last, AcquireMode mode) {
     steps++;
     QueueEntry before = last;
-    while (before != null && isLookedPast(before.wait) && steps++ <= stepsMax()) {
+    while (before != null && isLookedPast(before.wait) && steps++ <= rules.deadlockStepsMax()) {
       if (before.wait.trying) {
         addNeed(node, before);
       }
@@ -235,7 +212,7 @@ final class DeadlockSearch {
     }
     Need need = new Need(node, lock, room);
     for (Hold hold = lock.firstHold;
-        hold != null && steps++ <= stepsMax();
+        hold != null && steps++ <= rules.deadlockStepsMax();
         hold = hold.nextOfLock) {
       Actor holder = hold.session.actor(hold.actor);
       if (holder != null) {
@@ -250,8 +227,8 @@ final class DeadlockSearch {
 
   private boolean isLookedPast(Wait ahead) {
     return ahead.trying
-        ? looksPastTries
-        : hasTimedOut(ahead) || (looksPastMultiLocks && ahead.canBeOvertaken());
+        ? rules.looksPastTries()
+        : hasTimedOut(ahead) || (rules.overtakesMultiLocks() && ahead.canBeOvertaken());
   }
 
   private boolean hasTimedOut(Wait wait) {
@@ -274,7 +251,7 @@ final class DeadlockSearch {
       need.add(askingNode, 1);
     }
     steps += hold.session.waitCount();
-    if (steps <= stepsMax()) {
+    if (steps <= rules.deadlockStepsMax()) {
       for (Wait wait : hold.session.waitsByPlace()) {
         if (wait.using.contains(ref)) {
           need.add(node(wait), 1);
@@ -284,9 +261,9 @@ final class DeadlockSearch {
   }
 
   /**
-   * Frees every node that can be freed; false if peers of the first release would have given up.
-   * Each node is freed once and each edge looked at once, in the order in which passes over all
-   * nodes, the last found first, would free them.
+   * Frees every node that can be freed; false if that needs more passes than the rules allow. Each
+   * node is freed once and each edge looked at once, in the order in which passes over all nodes,
+   * the last found first, would free them.
    */
   private boolean settle() {
     PriorityQueue<Node> ready =
@@ -303,7 +280,7 @@ final class DeadlockSearch {
       }
     }
     for (Node freed = ready.poll(); freed != null; freed = ready.poll()) {
-      if (former && freed.freedAt / nodes.size() >= FORMER_PASSES_MAX - 1) {
+      if (freed.freedAt / nodes.size() >= rules.deadlockPassesMax() - 1) {
         return false;
       }
       freed.free = true;

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of the first release, which apply while one of its peers may apply the same entry: an
- * owner holds a lock once and waits for it once, whatever the request id.
+ * Replays the acquires of feature level 0 (see {@link Rules#identifiesByOwner}): an owner holds a
+ * lock once and waits for it once, whatever the request id.
  */
 final class FormerOwners {
   private final ApplyStep step;

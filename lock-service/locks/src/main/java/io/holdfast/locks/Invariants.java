@@ -212,7 +212,7 @@ final class Invariants {
           "an ended session holds lock ",
           lock.name);
       require(
-          !state.isFormer()
+          !state.rules.identifiesByOwner()
               || (previous == null && hold.nextOfLock == null)
               || holders.add(new Place(hold.session.id, hold.owner)),
           "an owner has two holds of lock ",
@@ -274,11 +274,12 @@ final class Invariants {
           "a session has no record of its wait for lock ",
           lock.name);
       require(
-          !state.isFormer() || waiters.add(new Place(requester.session().id, requester.owner())),
+          !state.rules.identifiesByOwner()
+              || waiters.add(new Place(requester.session().id, requester.owner())),
           "an owner waits twice for lock ",
           lock.name);
       require(
-          !state.isFormer() || lock.holdOf(requester) == null,
+          !state.rules.identifiesByOwner() || lock.holdOf(requester) == null,
           "a holder waits for lock ",
           lock.name);
       require(

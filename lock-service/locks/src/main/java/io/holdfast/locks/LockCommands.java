@@ -1,6 +1,5 @@
 package io.holdfast.locks;
 
-import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Limits;
 import io.holdfast.api.RequestId;
@@ -82,7 +81,7 @@ final class LockCommands {
   private Requester requester(SessionRecord session, String owner, @Nullable String actor) {
     State state = step.state();
     String sharedOwner = state.texts.share(owner);
-    if (state.isFormer()) {
+    if (state.rules.identifiesByOwner()) {
       return new Requester(session, sharedOwner, sharedOwner);
     }
     return new Requester(session, sharedOwner, actor == null ? null : state.texts.share(actor));
@@ -127,7 +126,7 @@ final class LockCommands {
   }
 
   private @Nullable CommandResult refusalOfKeeping(long keepMillis) {
-    if (!Feature.RECORDED_TIMERS.isIn(step.state().level)) {
+    if (step.state().rules.limitsKeepingByTtlCeiling()) {
       return step.state().over(Limit.TTL_CEILING_MILLIS, keepMillis);
     }
     return keepMillis > Limits.KEEP_MILLIS_MAX
@@ -316,7 +315,7 @@ final class LockCommands {
     if (session.answers.isTooOld(request.id())) {
       return new CommandResult.RequestTooOld(request.id(), session.answers.acknowledgedBelow());
     }
-    int fingerprint = Fingerprint.at(state.level).of(command);
+    int fingerprint = state.rules.fingerprint().of(command);
     CommandResult result = run.run(session, fingerprint);
     if (!(result instanceof CommandResult.Queued)) {
       state.remember(session, request.id(), new Answer(result, fingerprint));
@@ -338,27 +337,26 @@ final class LockCommands {
     state.adminAnswers.add(
         new AdminAnswers.AdminAnswer(nonce, result),
         state.limits.get(Limit.ADMIN_ANSWERS),
-        state.retains());
+        state.rules.retains());
     return result;
   }
 
   /**
    * Whether the command is the remembered one, by a fingerprint of this level or of the first
-   * release. While a peer of that release is there, all peers must decide as it does.
+   * release. An answer from then lives as long as its session.
    */
   private boolean isRetry(
       SessionRecord session, Command command, int remembered, @Nullable CommandResult answer) {
     State state = step.state();
-    return Fingerprint.at(state.level).matches(command, remembered)
-        || (!state.isFormer()
+    return state.rules.fingerprint().matches(command, remembered)
+        || (state.rules.acceptsRewordedRetries()
             && Fingerprint.isFormer(command, remembered, answer)
             && !hasNewValue(session, command));
   }
 
   /** The answer to a publish does not name its value, so it must not stand in for another one. */
   private boolean hasNewValue(SessionRecord session, Command command) {
-    if (Feature.SCRAMBLED_FINGERPRINTS.isIn(step.state().level)
-        && command instanceof Command.Publish it) {
+    if (step.state().rules.comparesPublishedValues() && command instanceof Command.Publish it) {
       Hold hold = hold(it.lock(), session, it.owner(), it.token());
       return hold != null && !it.value().equals(hold.value);
     }
@@ -373,7 +371,7 @@ final class LockCommands {
     if (hold == null || hold.session != session) {
       return null;
     }
-    return state.isFormer() && !hold.owner.equals(owner) ? null : hold;
+    return state.rules.identifiesByOwner() && !hold.owner.equals(owner) ? null : hold;
   }
 
   private CommandResult notHolder(LockName name, FencingToken token) {

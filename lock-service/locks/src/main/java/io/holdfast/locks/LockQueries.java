@@ -135,9 +135,7 @@ public final class LockQueries {
    * the cycle may be false.
    */
   public long cycleWaitMillis(Command refused) {
-    return Feature.OVERTAKING.isIn(step.state().level)
-        ? CycleWait.millis(step.state(), refused)
-        : 0;
+    return step.state().rules.overtakesMultiLocks() ? CycleWait.millis(step.state(), refused) : 0;
   }
 
   /** Whether a new exclusive request would have to wait for the lock. */

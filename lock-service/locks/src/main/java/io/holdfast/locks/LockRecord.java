@@ -1,7 +1,6 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
-import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Holder;
 import io.holdfast.api.LockMode;
@@ -108,11 +107,9 @@ final class LockRecord {
   /**
    * Whether a new request may be granted once the cached holds are released and the tries in the
    * queue have ended. Those tries began earlier, so they end before its own wait for a recall does.
-   *
-   * @param level the feature level in force
    */
-  boolean fitsAfterRecall(AcquireMode wanted, int level) {
-    boolean outwaitsTries = Feature.TRANSPARENT_TRIES.isIn(level);
+  boolean fitsAfterRecall(AcquireMode wanted, Rules rules) {
+    boolean outwaitsTries = rules.looksPastTries();
     boolean fitsNow = outwaitsTries && fits(wanted);
     boolean allCached = cachedCount > 0 && cachedCount == holdCount;
     if (!(fitsNow || allCached) || waiterCount > RECALL_QUEUE_MAX) {

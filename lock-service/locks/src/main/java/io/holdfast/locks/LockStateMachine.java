@@ -71,7 +71,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
         wallMillis == 0
             ? CommandCodec.levelOf(decoded)
             : Math.max(CommandCodec.levelOf(decoded), Feature.PERIODS.level());
-    if (level > state.level && !(decoded instanceof Command.Activate)) {
+    if (level > state.level() && !(decoded instanceof Command.Activate)) {
       return malformed("the command needs feature level " + level + ", which is not enabled");
     }
     return apply(id, decoded, wallMillis);
@@ -165,9 +165,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
 
   /** The waits that can be overtaken at the feature level in force, by their places. */
   NavigableMap<Long, Wait> multiLocks() {
-    return Feature.OVERTAKING.isIn(state.level)
-        ? state.multiLocks
-        : Collections.emptyNavigableMap();
+    return state.rules.overtakesMultiLocks() ? state.multiLocks : Collections.emptyNavigableMap();
   }
 
   @Nullable SessionRecord sessionRecord(long id) {
@@ -181,7 +179,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
 
   /** The feature level in force. */
   public int level() {
-    return state.level;
+    return state.level();
   }
 
   /**

@@ -35,16 +35,16 @@ public final class OlderPeers {
    */
   public Command worded(Command command, Collection<Command> inFlight) {
     if (command instanceof Command.OpenSession open
-        && !Feature.ADDRESSES.isIn(step.state().level)) {
+        && !Feature.ADDRESSES.isIn(step.state().level())) {
       return new Command.OpenSession(
           open.nonce(), open.ttlMillis(), open.metadata(), open.principal());
     }
-    return step.state().isFormer() ? withOwners(command, inFlight) : command;
+    return step.state().rules.identifiesByOwner() ? withOwners(command, inFlight) : command;
   }
 
   /** Whether {@link #worded} depends on a hold that does not exist here, or not yet. */
   public boolean missesHoldOf(Command command) {
-    return step.state().isFormer() && namesUnknownHold(command);
+    return step.state().rules.identifiesByOwner() && namesUnknownHold(command);
   }
 
   /**
@@ -52,7 +52,9 @@ public final class OlderPeers {
    * not be recognised.
    */
   public Optional<CommandResult> doneBefore(Command command) {
-    return step.state().isFormer() ? Optional.ofNullable(storedAnswer(command)) : Optional.empty();
+    return step.state().rules.identifiesByOwner()
+        ? Optional.ofNullable(storedAnswer(command))
+        : Optional.empty();
   }
 
   /** The answer to the forced release with this nonce, as long as it is remembered. */

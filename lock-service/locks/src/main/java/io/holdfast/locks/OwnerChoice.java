@@ -101,7 +101,7 @@ final class OwnerChoice {
   }
 
   private boolean ran(SessionRecord session, Request request, Command command) {
-    Fingerprint kind = Fingerprint.at(state.level);
+    Fingerprint kind = state.rules.fingerprint();
     Wait wait = session.waitOf(request.id());
     if (wait != null) {
       return kind.matches(command, wait.fingerprint);
@@ -121,6 +121,6 @@ final class OwnerChoice {
     AcquireRequest acquire =
         new AcquireRequest(
             requester, asked.items(), true, Command.WAIT_FOR_EVER, 0, 0, false, List.of(), null);
-    return new DeadlockSearch(0).refusal(acquire, locks) != null;
+    return new DeadlockSearch(Rules.at(0)).refusal(acquire, locks) != null;
   }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.locks;
 
-import io.holdfast.api.Feature;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the old limit back. {@link Command.Forget} ends both.
  */
 final class Resizing {
-  /** Bounds the cost of one command, together with {@link DeadlockSearch#STEPS_MAX}. */
+  /** Bounds the cost of one command, together with {@link Rules#DEADLOCK_STEPS_MAX}. */
   static final int DEADLOCK_SEARCHES_MAX = 64;
 
   private final ApplyStep step;
@@ -98,17 +97,17 @@ final class Resizing {
   private int cancelDeadlocked(LockRecord lock, List<LockRecord> moved) {
     int cancelled = 0;
     int searches = 0;
-    int level = step.state().level;
+    Rules rules = step.state().rules;
     for (QueueEntry entry : newestFirst(lock)) {
       Requester requester = entry.wait.requester;
       Actor actor = requester.session().actor(requester.actor());
       boolean mayBeNeeded =
           entry.wait.entries.length > 1
-              || (Feature.TRANSPARENT_TRIES.isIn(level) && !entry.wait.using.isEmpty())
+              || (rules.resizeFollowsCachedHolds() && !entry.wait.using.isEmpty())
               || (actor != null && actor.holdCount + actor.waitCount() > 1);
       if (mayBeNeeded
           && searches++ < DEADLOCK_SEARCHES_MAX
-          && DeadlockSearch.isOnCycle(entry.wait, level)) {
+          && DeadlockSearch.isOnCycle(entry.wait, rules)) {
         cancel(entry.wait, moved);
         cancelled++;
       }

@@ -60,7 +60,7 @@ final class SnapshotFormat {
     ResultCodec.limits(out, state.limits);
     out.number(state.tokenFloor).number(state.raisedFloor).number(state.tokenMax);
     if (Feature.SEPARATE_HOLDS.isIn(level)) {
-      out.number(state.level);
+      out.number(state.level());
     }
     if (Feature.RECORDED_TIMERS.isIn(level)) {
       out.number(state.time.recordedAt);

@@ -61,8 +61,8 @@ final class State {
   /** See {@link MachineSizes#stateBytesMax}. */
   long bytesCeiling = Limit.STATE_BYTES.max();
 
-  /** The {@link Command.Activate feature level} in force. */
-  int level;
+  /** Those of the {@link Command.Activate feature level} in force. */
+  Rules rules = Rules.at(0);
 
   /** Holds that end by themselves. */
   final TreeSet<Hold> timed = new TreeSet<>(HoldsByAge.ORDER);
@@ -119,9 +119,8 @@ final class State {
     }
   }
 
-  /** Whether a peer of the first release may apply the same entries. */
-  boolean isFormer() {
-    return !Feature.SEPARATE_HOLDS.isIn(level);
+  int level() {
+    return rules.level();
   }
 
   /**
@@ -154,16 +153,12 @@ final class State {
    */
   void remember(SessionRecord session, RequestId request, Answer answer) {
     long before = session.answers.bytes();
-    Predicate<HoldRef> isHeld = retains() ? heldBy(session) : null;
+    Predicate<HoldRef> isHeld = rules.retains() ? heldBy(session) : null;
     session.answers.put(request, answer, limits, isHeld);
-    if (!evictsResponses() && bytes + session.answers.bytes() - before > bytesMax()) {
+    if (!rules.evictsResponses() && bytes + session.answers.bytes() - before > bytesMax()) {
       session.answers.shrink(before, isHeld);
     }
     weighMemory(session, session.answers.bytes() - before);
-  }
-
-  boolean evictsResponses() {
-    return Feature.RESPONSE_EVICTION.isIn(level);
   }
 
   long bytesMax() {
@@ -172,24 +167,24 @@ final class State {
 
   /** The size of the whole state. */
   long totalBytes() {
-    return evictsResponses() ? bytes + responses.textBytes() : bytes;
+    return rules.evictsResponses() ? bytes + responses.textBytes() : bytes;
   }
 
   /** The bytes for which new work can be refused. */
   long chargedBytes() {
-    return evictsResponses() ? bytes - responses.bytes() : bytes;
+    return rules.evictsResponses() ? bytes - responses.bytes() : bytes;
   }
 
   /** The same of one client. */
   long chargedBytes(Account account) {
-    return evictsResponses() ? account.bytes - account.finishedBytes : account.bytes;
+    return rules.evictsResponses() ? account.bytes - account.finishedBytes : account.bytes;
   }
 
   /** Brings the state back to its limit, with work in proportion to what a command has added. */
   void evictResponses(long addedBytes) {
     long max = bytesMax();
     long left = EXTRA_EVICTIONS + Math.max(0, addedBytes) / Weight.ofForgottenKeys(1);
-    for (; totalBytes() > max && left > 0 && evictsResponses(); left--) {
+    for (; totalBytes() > max && left > 0 && rules.evictsResponses(); left--) {
       SessionRecord victim = responses.victim(max);
       if (victim == null) {
         return;
@@ -207,15 +202,11 @@ final class State {
    */
   CommandResult.@Nullable LimitExceeded refusalOfMoreMinimums() {
     long max = bytesMax();
-    return evictsResponses()
+    return rules.evictsResponses()
             && totalBytes() - responses.spareBytes() > 2 * max
             && chargedBytes() <= max
         ? refusal(Limit.STATE_BYTES, totalBytes())
         : null;
-  }
-
-  boolean retains() {
-    return Feature.RETENTION.isIn(level);
   }
 
   private Predicate<HoldRef> heldBy(SessionRecord session) {
@@ -235,7 +226,7 @@ final class State {
   /** Notes a hold that ended without a release by its holder, whose session lives on. */
   void noteLost(Hold hold, Event.Revocation reason) {
     SessionRecord session = hold.session;
-    if (retains() && !session.isKeeper()) {
+    if (rules.retains() && !session.isKeeper()) {
       long before = Weight.of(session);
       session.lost = session.lost.with(new LostHold(hold.lock.name.value(), hold.token, reason));
       weighMemory(session, Weight.of(session) - before);
@@ -397,7 +388,7 @@ final class State {
     hold.session.removeHold(hold);
     publish(hold, null);
     long before = Weight.of(hold);
-    String client = Feature.PERIODS.isIn(level) ? ShortText.of(hold.session.metadata) : "";
+    String client = rules.namesHolderOfKeptLock() ? ShortText.of(hold.session.metadata) : "";
     SessionRecord keeper = SessionRecord.keeper(hold.session.id, client);
     keeper.account = hold.session.account;
     SessionRecord holder = hold.session;

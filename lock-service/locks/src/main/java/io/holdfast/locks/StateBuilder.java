@@ -122,24 +122,24 @@ final class StateBuilder {
     state.raisedFloor = in.number("raisedFloor");
     state.tokenMax = in.number("tokenMax");
     if (!former) {
-      state.level = in.number("level", Integer.MAX_VALUE);
-      if (!Feature.SEPARATE_HOLDS.isIn(state.level)) {
+      state.rules = Rules.at(in.number("level", Integer.MAX_VALUE));
+      if (!Feature.SEPARATE_HOLDS.isIn(state.level())) {
         throw new WireException("feature level 0 is not valid in this format version");
       }
-      if (state.level > CommandCodec.LEVEL_MAX) {
-        throw new UnknownVersionException("a snapshot", state.level);
+      if (state.level() > CommandCodec.LEVEL_MAX) {
+        throw new UnknownVersionException("a snapshot", state.level());
       }
     }
-    if (Feature.RECORDED_TIMERS.isIn(state.level)) {
+    if (Feature.RECORDED_TIMERS.isIn(state.level())) {
       state.time.recordedAt = in.number("timeRecordedAt");
     }
-    if (state.retains()) {
+    if (state.rules.retains()) {
       state.adminAnswers.forgotten.read(in);
     }
   }
 
   private RecordedTime.Start start(WireReader in) {
-    return !Feature.RECORDED_TIMERS.isIn(state.level) ? state.time.start() : state.time.read(in);
+    return !Feature.RECORDED_TIMERS.isIn(state.level()) ? state.time.start() : state.time.read(in);
   }
 
   private void ended(WireReader in) {
@@ -194,9 +194,9 @@ final class StateBuilder {
     }
     int addressMax = session.nonce.principal().isEmpty() ? Command.ADDRESS_BYTES_MAX : 0;
     String address =
-        !Feature.ADDRESSES.isIn(state.level) ? "" : in.text("address", Command.ADDRESS_BYTES_MAX);
-    if (state.retains()) {
-      session.answers.readRetained(in, state.level);
+        !Feature.ADDRESSES.isIn(state.level()) ? "" : in.text("address", Command.ADDRESS_BYTES_MAX);
+    if (state.rules.retains()) {
+      session.answers.readRetained(in, state.level());
       session.lost = LostHolds.read(in);
     }
     state.addSession(session, Names.requireText("address", address, 0, addressMax));
@@ -244,11 +244,11 @@ final class StateBuilder {
       throw new WireException("request " + request + " waits for " + items.size() + " locks");
     }
     RecordedTime.Start start = start(in);
-    boolean caches = Feature.CACHING.isIn(state.level);
+    boolean caches = Feature.CACHING.isIn(state.level());
     boolean cached = caches && in.flag("cached");
     List<HoldRef> using = caches ? Fields.using(in) : List.of();
     boolean trying = caches && in.flag("trying");
-    PeriodClaim period = Feature.PERIODS.isIn(state.level) ? PeriodCodec.claim(in) : null;
+    PeriodClaim period = Feature.PERIODS.isIn(state.level()) ? PeriodCodec.claim(in) : null;
     return new ReadWait(
         new AcquireRequest(
             requester, items, all, waitMillis, holdMillis, fingerprint, cached, using, period),
@@ -271,14 +271,14 @@ final class StateBuilder {
     LockRecord lock = state.addLock(name, in.number("limit", Integer.MAX_VALUE));
     lock.lastToken = in.number("lastToken");
     lock.changedAt = in.number("changedAt");
-    if (Feature.RESIZING.isIn(state.level) && lock.kind() == LockKind.SEMAPHORE) {
+    if (Feature.RESIZING.isIn(state.level()) && lock.kind() == LockKind.SEMAPHORE) {
       lock.resized = in.flag("resized");
     }
     int holds = in.number("holders", Integer.MAX_VALUE);
     for (int at = 0; at < holds; at++) {
       hold(in, lock);
     }
-    if (Feature.PERIODS.isIn(state.level)) {
+    if (Feature.PERIODS.isIn(state.level())) {
       state.setJob(lock, JobCodec.read(in));
     }
     if (holds == 0) {
@@ -302,7 +302,7 @@ final class StateBuilder {
     String actor = former ? owner : Fields.actor(in);
     boolean kept = !former && in.flag("kept");
     String keptBy =
-        kept && Feature.PERIODS.isIn(state.level) ? PeriodCodec.shortText(in, "client") : "";
+        kept && Feature.PERIODS.isIn(state.level()) ? PeriodCodec.shortText(in, "client") : "";
     SessionRecord session =
         kept ? SessionRecord.keeper(sessionId, keptBy) : state.sessions.get(sessionId);
     if (session == null || (kept && (endsAfterMillis == 0 || actor != null || value != null))) {
@@ -312,9 +312,9 @@ final class StateBuilder {
     hold.value = value;
     hold.endsAfterMillis = endsAfterMillis;
     hold.start = endsAfterMillis > 0 ? start(in) : null;
-    hold.cached = Feature.CACHING.isIn(state.level) && in.flag("cached");
+    hold.cached = Feature.CACHING.isIn(state.level()) && in.flag("cached");
 
-    hold.revoked = kept && Feature.REVOCATION_DELAY.isIn(state.level) && in.flag("revoked");
+    hold.revoked = kept && Feature.REVOCATION_DELAY.isIn(state.level()) && in.flag("revoked");
     state.link(hold);
     holdsByAge.add(hold);
   }

@@ -58,7 +58,7 @@ final class StateView implements SnapshotView {
 
   StateView(State state) {
     this.state = state;
-    this.format = new SnapshotFormat(state.level, state.time.reading());
+    this.format = new SnapshotFormat(state.level(), state.time.reading());
     this.frame = format.begin();
     this.header = format.header(state);
     this.ended = state.ended.toArray();

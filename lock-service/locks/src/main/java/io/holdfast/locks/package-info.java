@@ -5,7 +5,8 @@
  *
  * <p>The state is a pure function of the log: no clock, no random source, no hash order. Two peers
  * that applied one command differently would each grant the lock to another client. For the same
- * reason a changed rule waits for a feature level, until every peer knows it.
+ * reason a changed rule waits for a feature level, until every peer knows it. {@code Rules} names
+ * what each level decides differently.
  *
  * <p>The mutable state is package-private, so that only an apply can change it. All code that
  * touches it therefore lives here, in four groups:

@@ -269,11 +269,5 @@ class OrderedLockingTest {
     int newest = Arrays.stream(Feature.values()).mapToInt(Feature::level).max().orElseThrow();
     assertThat(List.of(Limits.FEATURE_LEVEL, RaftNodeSettings.FEATURE_LEVEL)).containsOnly(newest);
     assertThat(Limits.CACHE_LEVEL).isEqualTo(Feature.CACHING.level());
-    assertThat(Command.ADDRESS_LEVEL).isEqualTo(Feature.ADDRESSES.level());
-    assertThat(Command.TIMERS_LEVEL).isEqualTo(Feature.RECORDED_TIMERS.level());
-    assertThat(Command.RETENTION_LEVEL).isEqualTo(Feature.RETENTION.level());
-    assertThat(Command.RESIZE_LEVEL).isEqualTo(Feature.RESIZING.level());
-    assertThat(Command.TRIES_LEVEL).isEqualTo(Feature.TRANSPARENT_TRIES.level());
-    assertThat(Command.FINGERPRINT_LEVEL).isEqualTo(Feature.SCRAMBLED_FINGERPRINTS.level());
   }
 }

@@ -1,7 +1,6 @@
 package io.holdfast.locks.codec;
 
 import io.holdfast.api.AcquireMode;
-import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
@@ -25,11 +24,6 @@ public enum Fingerprint {
 
   /** 2^32 divided by the golden ratio. */
   private static final int ODD = 0x9e3779b9;
-
-  /** The one that a cluster stores at this feature level. */
-  public static Fingerprint at(int level) {
-    return Feature.SCRAMBLED_FINGERPRINTS.isIn(level) ? SCRAMBLED : LINEAR;
-  }
 
   /** Whether this command was remembered, at the present feature level or an earlier one. */
   public boolean matches(Command command, int remembered) {

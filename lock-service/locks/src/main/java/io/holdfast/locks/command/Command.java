@@ -80,27 +80,6 @@ public sealed interface Command {
   /** Bytes of a client's address at most. */
   int ADDRESS_BYTES_MAX = 64;
 
-  /** The level of {@link Feature#ADDRESSES}. */
-  int ADDRESS_LEVEL = 3;
-
-  /** The level of {@link Feature#RECORDED_TIMERS}. */
-  int TIMERS_LEVEL = 4;
-
-  /** The level of {@link Feature#RETENTION}. */
-  int RETENTION_LEVEL = 4;
-
-  /** The level of {@link Feature#RESIZING}. */
-  int RESIZE_LEVEL = 4;
-
-  /** The level of {@link Feature#CACHING}. */
-  int CACHE_LEVEL = Limits.CACHE_LEVEL;
-
-  /** The level of {@link Feature#TRANSPARENT_TRIES}. */
-  int TRIES_LEVEL = 6;
-
-  /** The level of {@link Feature#SCRAMBLED_FINGERPRINTS}. */
-  int FINGERPRINT_LEVEL = 6;
-
   /**
    * Opens a session; its id is the index of this entry. The same nonce from the same principal
    * returns the session it opened before, with the TTL in force, as long as that session lives;
