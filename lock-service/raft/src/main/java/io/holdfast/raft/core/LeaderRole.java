@@ -8,7 +8,6 @@ import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.log.ConflictSearch;
 import io.holdfast.raft.membership.MembershipChange;
-import io.holdfast.raft.membership.Quorum;
 import io.holdfast.raft.message.MatchResult;
 import io.holdfast.raft.message.MatchResult.IndexNotMatched;
 import io.holdfast.raft.message.MatchResult.Matched;
@@ -22,26 +21,14 @@ import io.holdfast.raft.tracker.PeerTracker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** One term: what a leader knows of its followers, and what it does (Raft paper §5.3, §5.4). */
 final class LeaderRole {
-  /** The leader does not hand over to a voter that has been silent for this long. */
-  private static final int SUCCESSOR_SILENT_HEARTBEATS_MAX = 4;
-
-  /**
-   * The leader hands over when, of its last heartbeats, this many more found it strained than not.
-   * For as long it remembers that a peer runs short.
-   */
-  private static final int STRAINED_HEARTBEATS_MAX = 50;
-
   private final RaftState state;
   private final Replicator replicator;
   private final Gathering gathering;
@@ -50,14 +37,13 @@ final class LeaderRole {
   private final FeatureLevelRound levels;
   private final LeadershipTransfer transfer;
   private final Reconfiguration reconfiguration;
-  private final DiskLag disk;
+  private final Majority majority;
+  private final LeaderStalls stalls;
   private final SortedMap<PeerId, PeerTracker> trackers = new TreeMap<>();
-  private final SortedMap<PeerId, Long> shortages = new TreeMap<>();
   private final SortedMap<PeerId, Long> replacedStores = new TreeMap<>();
   private long firstOwnIndex;
   private long unappliedBytes;
   private long nextHeartbeatNanos;
-  private int strainedHeartbeats;
   private boolean commitNotifyPending;
   private long commitNotifyNanos;
 
@@ -70,7 +56,8 @@ final class LeaderRole {
     this.levels = new FeatureLevelRound(state, reads, trackers.values());
     this.transfer = new LeadershipTransfer(state);
     this.reconfiguration = new Reconfiguration(state);
-    this.disk = new DiskLag(state);
+    this.majority = new Majority(state, trackers);
+    this.stalls = new LeaderStalls(state, trackers, majority, transfer);
   }
 
   /**
@@ -198,89 +185,11 @@ final class LeaderRole {
 
   /** A peer, or this leader itself, runs short of something now. */
   void runsShort(PeerId peer) {
-    if (state.configuration().members().containsKey(peer)) {
-      shortages.put(peer, state.now());
-    }
+    stalls.runsShort(peer);
   }
 
-  private boolean isShort(PeerId peer) {
-    Long since = shortages.get(peer);
-    return since != null
-        && state.now() - since < STRAINED_HEARTBEATS_MAX * state.timing.heartbeatNanos();
-  }
-
-  /** Whether the peer could serve everything at once if it led. */
-  private boolean isFit(PeerTracker tracker) {
-    return tracker.matchIndex() >= state.commitIndex() && !isShort(tracker.peer());
-  }
-
-  private boolean responds(PeerTracker tracker) {
-    return state.now() - tracker.lastHeardNanos()
-        < SUCCESSOR_SILENT_HEARTBEATS_MAX * state.timing.heartbeatNanos();
-  }
-
-  /** The most up-to-date voter of those that answer, if possible one that does not run short. */
   Optional<PeerId> successor() {
-    Configuration configuration = state.configuration();
-    return trackers.values().stream()
-        .filter(tracker -> configuration.voters().contains(tracker.peer()))
-        .filter(tracker -> configuration.names(tracker.peer(), tracker.store()))
-        .filter(PeerTracker::isInContact)
-        .filter(this::responds)
-        .max(Comparator.comparing(this::isFit).thenComparingLong(PeerTracker::matchIndex))
-        .map(PeerTracker::peer);
-  }
-
-  /**
-   * A leader applies nothing before its own disk has it. If that disk is slow, all clients wait
-   * although a majority is done. If the leader runs short of something, it refuses what needs more.
-   * Either way a peer that is fit leads better. Without one the leader stays, so that leadership
-   * does not go round among strained peers.
-   */
-  private void handOverIfStrained() {
-    int change = disk.isSlow() || isShort(state.self) ? 1 : -1;
-    strainedHeartbeats =
-        Math.max(0, Math.min(strainedHeartbeats + change, STRAINED_HEARTBEATS_MAX));
-    if (strainedHeartbeats == STRAINED_HEARTBEATS_MAX) {
-      handOverTo(this::isFit);
-    }
-  }
-
-  /**
-   * A leader whose disk hangs serves nothing, so even a peer that runs short does better. One
-   * transfer follows the other without a gap for new entries, until a slow successor has them all.
-   */
-  private void handOverIfDiskHangs() {
-    if (disk.hangs()) {
-      handOverTo(best -> best.matchIndex() >= state.commitIndex());
-    }
-  }
-
-  private void handOverTo(Predicate<PeerTracker> isBetter) {
-    if (transfer.target() == null) {
-      Optional<PeerId> successor = successor().filter(best -> isBetter.test(trackers.get(best)));
-      if (successor.isPresent()) {
-        strainedHeartbeats = 0;
-        transferTo(successor.get());
-      }
-    }
-  }
-
-  private boolean followersRespond() {
-    return Quorum.reachedBy(
-            state.configuration(), peer -> valueOf(peer, it -> responds(it) ? 1 : 0, 0, 0))
-        > 0;
-  }
-
-  /**
-   * Whether a majority of followers has more than this peer's disk. A follower that waits for
-   * entries or a snapshot from that disk counts, because it would get them from another leader.
-   */
-  private boolean followersAreAhead() {
-    ToLongFunction<PeerTracker> reach =
-        it -> it.needsStorage() && responds(it) ? Long.MAX_VALUE : it.matchIndex();
-    return Quorum.reachedBy(state.configuration(), peer -> valueOf(peer, reach, 0, 0))
-        > state.persist().durableIndex();
+    return stalls.successor();
   }
 
   /** Entries up to {@code to} are being counted as applied. */
@@ -420,14 +329,11 @@ final class LeaderRole {
    * paper §5.4.2, figure 8).
    */
   void advanceCommit() {
-    long reached =
-        Quorum.reachedBy(
-            state.configuration(),
-            peer -> valueOf(peer, PeerTracker::matchIndex, state.persist().durableIndex(), 0));
+    long reached = majority.reached(PeerTracker::matchIndex, state.persist().durableIndex());
     if (reached > state.commitIndex()
         && state.log().termAt(reached) == state.currentTerm()
         && state.commitTo(reached)) {
-      spares.committed(mayNeedSuccessor());
+      spares.committed(stalls.mayNeedSuccessor());
       for (PeerTracker tracker : trackers.values()) {
         noteCommitToTell(tracker);
       }
@@ -436,12 +342,6 @@ final class LeaderRole {
         reconfigure(next);
       }
     }
-  }
-
-  private boolean mayNeedSuccessor() {
-    return strainedHeartbeats > 0
-        || transfer.target() != null
-        || (!shortages.isEmpty() && shortages.keySet().stream().anyMatch(this::isShort));
   }
 
   void sendToSpares() {
@@ -464,18 +364,6 @@ final class LeaderRole {
 
   void servesClients(PeerId from) {
     spares.servesClients(from);
-  }
-
-  /**
-   * What a voter adds to a majority: nothing, unless it speaks with the store that the
-   * configuration names.
-   */
-  private long valueOf(PeerId peer, ToLongFunction<PeerTracker> of, long own, long nothing) {
-    PeerTracker tracker = trackers.get(peer);
-    if (tracker == null) {
-      return peer.equals(state.self) ? own : nothing;
-    }
-    return state.configuration().names(peer, tracker.store()) ? of.applyAsLong(tracker) : nothing;
   }
 
   private void noteCommitToTell(PeerTracker tracker) {
@@ -506,14 +394,7 @@ final class LeaderRole {
 
   /** Since when a quorum, this peer included, was last heard. */
   long quorumHeardNanos() {
-    return state.now() - quorumAgeNanos(PeerTracker::lastHeardNanos);
-  }
-
-  private long quorumAgeNanos(ToLongFunction<PeerTracker> time) {
-    // Counted back from now, because times may be negative and the quorum needs the smallest ages.
-    return -Quorum.reachedBy(
-        state.configuration(),
-        peer -> valueOf(peer, it -> time.applyAsLong(it) - state.now(), 0, Long.MIN_VALUE / 2));
+    return state.now() - majority.ageNanos(PeerTracker::lastHeardNanos);
   }
 
   void tick() {
@@ -528,9 +409,9 @@ final class LeaderRole {
       }
       levels.beginIfHigher();
       replicator.heartbeat(trackers.values(), reads.round());
-      disk.observe(followersRespond(), followersAreAhead());
-      handOverIfStrained();
-      exposeStalledRound();
+      stalls.observe();
+      stalls.successorIfStrained().ifPresent(this::transferTo);
+      stalls.exposeStalledRound(reads.unconfirmedNanos(state.now()));
       nextHeartbeatNanos = state.now() + state.timing.heartbeatNanos();
       commitNotifyPending = false;
       Configuration identified = reconfiguration.toIdentify(commonFeatureLevel(), firstOwnIndex);
@@ -542,22 +423,7 @@ final class LeaderRole {
         proposeMembership(own); // if this is refused for now, the next heartbeat tries again
       }
     }
-    handOverIfDiskHangs();
-  }
-
-  /**
-   * Followers cannot see that a round stalls, but their {@link StallWatch} times an entry. If only
-   * fragments arrive from them, the requests that would begin a round are stuck there too.
-   */
-  private void exposeStalledRound() {
-    long last = state.log().lastIndex();
-    long waitedNanos =
-        Math.max(reads.unconfirmedNanos(state.now()), quorumAgeNanos(PeerTracker::repliedNanos));
-    if (waitedNanos >= state.timing.electionTimeoutMaxNanos()
-        && last == state.commitIndex()
-        && transfer.target() == null) {
-      state.append(Entry.noOp(new EntryId(state.currentTerm(), last + 1)));
-    }
+    stalls.successorIfDiskHangs().ifPresent(this::transferTo);
   }
 
   /** Sends what this turn's inputs brought about. */
@@ -609,10 +475,7 @@ final class LeaderRole {
   }
 
   private void confirmReads() {
-    reads.confirmed(
-        Quorum.reachedBy(
-            state.configuration(),
-            peer -> valueOf(peer, PeerTracker::ackedRound, reads.round(), 0)));
+    reads.confirmed(majority.reached(PeerTracker::ackedRound, reads.round()));
     reads.release(state.appliedIndex());
   }
 
