@@ -21,12 +21,6 @@ import org.slf4j.LoggerFactory;
 final class RolloutGate {
   private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.server");
 
-  /**
-   * Earlier releases do not report whom they reach. With them, the gate waits until cached names
-   * have expired: 30 s in CoreDNS, 5 s in a peer's JVM, and a margin.
-   */
-  static final long STALE_NAMES_NANOS = TimeUnit.SECONDS.toNanos(40);
-
   private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long LONG_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final String UNCHECKED = "has not checked its connections yet";
@@ -78,7 +72,7 @@ final class RolloutGate {
     // Only later greetings count: of two peers that start together, the second must see the first.
     long sinceNanos = readySinceNanos == null ? nowNanos : readySinceNanos;
     readySinceNanos = sinceNanos;
-    String found = find(view.get(), sinceNanos, nowNanos - sinceNanos >= STALE_NAMES_NANOS);
+    String found = find(view.get(), sinceNanos);
     obstacle = found;
     if (found == null && logged) {
       LOG.info("a rollout may continue");
@@ -88,26 +82,20 @@ final class RolloutGate {
     }
   }
 
-  private @Nullable String find(View view, long sinceNanos, boolean namesAreFresh) {
+  private @Nullable String find(View view, long sinceNanos) {
     Configuration members = view.committed();
     if ((!members.names(self, view.store()) && !members.isLearner(self))
         || members.staged().contains(self)) {
       return "does not count in quorums yet";
     }
     for (PeerId peer : members.members().keySet()) {
-      // Only the leader knows whether a peer of an earlier release runs, so it must have greeted.
       boolean leads = peer.equals(view.leader());
       if (peer.equals(self) || !(leads || members.isVoter(peer))) {
         continue;
       }
       Reach reach = connections.reach(peer, sinceNanos);
-      if (reach == Reach.PARTIAL) {
+      if (reach == Reach.PARTIAL || (leads && reach == Reach.NONE)) {
         return "is not connected with " + peer + " in both directions yet";
-      }
-      if (!namesAreFresh && (reach == Reach.UNVERIFIABLE || (leads && reach == Reach.NONE))) {
-        return "waits for cached names to expire, because "
-            + peer
-            + " does not report its connections, as in an earlier release";
       }
     }
     return null;

@@ -1,5 +1,6 @@
 package io.holdfast.server.transport;
 
+import io.holdfast.api.Limits;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.CodecException;
@@ -107,6 +108,11 @@ final class FrameInbox {
     if (!speakers.mayBe(source, sender)) {
       fromStrangers.increment();
       refusals.impostor(source, sender);
+      return;
+    }
+    if (frame.sender().featureLevel() < Limits.FEATURE_LEVEL_MIN) {
+      // A majority enables the minimum level, so a peer without it must neither lead nor count.
+      refusals.belowMinimumLevel(frame.sender());
       return;
     }
     PeerLink link = links.find(sender);

@@ -19,9 +19,8 @@ import java.util.Optional;
 
 /**
  * The response to a ping: who listens at the other end of a connection, and where it reaches the
- * other peers. A ping is an empty packet, which earlier releases ignore. The greeting returns on
- * the same connection, so a peer accepts addresses only over connections that it has opened itself.
- * Big-endian:
+ * other peers. A ping is an empty packet. The greeting returns on the same connection, so a peer
+ * accepts addresses only over connections that it has opened itself. Big-endian:
  *
  * <pre>
  * digest     8  of SHA-256 over the cluster id and all bytes that follow
@@ -60,7 +59,7 @@ record Greeting(
   /**
    * A peer that responds at a host.
    *
-   * @param epoch of its greeting; 0 for an earlier release, which responds only to Raft's requests
+   * @param epoch of its greeting; 0 while it has responded only to Raft's requests
    */
   record Contact(PeerId peer, long epoch, InetAddress host) {
     boolean greets() {

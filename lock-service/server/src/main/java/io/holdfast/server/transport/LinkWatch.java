@@ -36,7 +36,7 @@ final class LinkWatch {
       Refusals refusals,
       CopyNotices notices) {
     this.self = self;
-    this.epoch = self.epoch() == 0 ? 1 : self.epoch(); // 0 stands for a peer that does not greet
+    this.epoch = self.epoch() == 0 ? 1 : self.epoch(); // 0 stands for a peer that has not greeted
     this.links = links;
     this.closer = closer;
     this.refusals = refusals;
@@ -140,11 +140,7 @@ final class LinkWatch {
       }
       known.addAll(theirs);
     }
-    known.removeIf(contact -> !contact.peer().equals(peer));
-    if (known.isEmpty()) {
-      return Reach.NONE;
-    }
-    return known.stream().anyMatch(Contact::greets) ? Reach.PARTIAL : Reach.UNVERIFIABLE;
+    return known.stream().anyMatch(it -> it.peer().equals(peer)) ? Reach.PARTIAL : Reach.NONE;
   }
 
   private boolean isThisProcess(Contact contact) {

@@ -4,9 +4,7 @@ package io.holdfast.server.transport;
 public enum Reach {
   /** It responds neither to this peer nor to one that greets this peer. */
   NONE,
-  /** It responds to a leader, but does not greet: it runs an earlier release. */
-  UNVERIFIABLE,
-  /** It greets some peer, but a connection between it and this one is missing. */
+  /** It responds to some peer, but a connection between it and this one is missing. */
   PARTIAL,
   /** Each of the two peers responds to the other. */
   MUTUAL

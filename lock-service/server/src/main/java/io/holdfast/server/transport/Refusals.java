@@ -1,9 +1,13 @@
 package io.holdfast.server.transport;
 
+import io.holdfast.api.Limits;
+import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.CodecException;
+import io.holdfast.raft.message.Sender;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
@@ -19,6 +23,7 @@ final class Refusals {
 
   private final Map<CodecException.Reason, Trouble> frames =
       new EnumMap<>(CodecException.Reason.class);
+  private final Map<PeerId, Trouble> oldPeers = new ConcurrentHashMap<>();
   private final Trouble brokenConnections = new Trouble();
   private final Trouble wrongPeers = new Trouble();
   private final Trouble impostors = new Trouble();
@@ -81,6 +86,16 @@ final class Refusals {
         "refused a frame from {}, which claims to be {} but has another peer's" + " certificate",
         source,
         claimed);
+  }
+
+  void belowMinimumLevel(Sender sender) {
+    say(
+        oldPeers.computeIfAbsent(sender.peer(), peer -> new Trouble()),
+        "ignoring {}: it supports feature level {}, but this version needs {}. Next step: upgrade"
+            + " that peer",
+        sender.peer(),
+        sender.featureLevel(),
+        Limits.FEATURE_LEVEL_MIN);
   }
 
   void unencodable(Object message, CodecException why) {

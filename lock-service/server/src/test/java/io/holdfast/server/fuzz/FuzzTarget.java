@@ -3,6 +3,7 @@ package io.holdfast.server.fuzz;
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Frames;
+import io.holdfast.api.Limits;
 import io.holdfast.api.Op;
 import io.holdfast.api.ProtocolCodec;
 import io.holdfast.api.ProtocolException;
@@ -93,7 +94,12 @@ enum FuzzTarget implements FuzzSubject {
     @Override
     public List<byte[]> samples() {
       return MessageSamples.small().stream()
-          .map(message -> FRAMES.encode(Sender.of(new PeerId(2)), List.of(new PeerId(1)), message))
+          .map(
+              message ->
+                  FRAMES.encode(
+                      new Sender(new PeerId(2), Limits.FEATURE_LEVEL, 0, 0),
+                      List.of(new PeerId(1)),
+                      message))
           .toList();
     }
   },

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.holdfast.api.Limits;
 import io.holdfast.cli.cluster.Ports;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.FrameCodec;
@@ -122,7 +123,9 @@ final class LivePeer implements AutoCloseable {
 
   /** A message of the second peer in a good frame. */
   void peer(Message message) throws IOException {
-    byte[] frame = frames.encode(Sender.of(new PeerId(2)), List.of(new PeerId(1)), message);
+    byte[] frame =
+        frames.encode(
+            new Sender(new PeerId(2), Limits.FEATURE_LEVEL, 0, 0), List.of(new PeerId(1)), message);
     peer(ByteBuffer.allocate(Integer.BYTES + frame.length).putInt(frame.length).put(frame).array());
   }
 

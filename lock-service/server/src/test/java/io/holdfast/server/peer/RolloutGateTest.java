@@ -9,6 +9,7 @@ import io.holdfast.server.transport.Reach;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ class RolloutGateTest {
   private static final PeerId SELF = new PeerId(1);
   private static final PeerId LEADER = new PeerId(2);
   private static final PeerId THIRD = new PeerId(3);
+  private static final long LATER_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final Configuration VOTERS =
       Configuration.ofVoters(
           Stream.of(SELF, LEADER, THIRD).map(id -> new Member(id, id + ":1", id + ":2")).toList());
@@ -29,27 +31,24 @@ class RolloutGateTest {
 
   @ParameterizedTest
   @CsvSource({
-    "MUTUAL,  MUTUAL,       true,  true",
-    "MUTUAL,  NONE,         true,  true",
-    "MUTUAL,  PARTIAL,      false, false",
-    "PARTIAL, MUTUAL,       false, false",
-    "MUTUAL,  UNVERIFIABLE, false, true",
-    "NONE,    NONE,         false, true",
-    "NONE,    MUTUAL,       false, true",
-    "NONE,    PARTIAL,      false, false"
+    "MUTUAL,  MUTUAL,  true",
+    "MUTUAL,  NONE,    true",
+    "MUTUAL,  PARTIAL, false",
+    "PARTIAL, MUTUAL,  false",
+    "NONE,    NONE,    false",
+    "NONE,    MUTUAL,  false"
   })
-  void itWaitsForVotersThatRunAndForFreshNamesWhereItCannotKnow(
-      Reach leader, Reach third, boolean opensAtOnce, boolean opensWithFreshNames) {
+  void itWaitsForTheLeaderAndForVotersThatRun(Reach leader, Reach third, boolean opens) {
     reached.putAll(Map.of(LEADER, leader, THIRD, third));
-    assertThat(isOpen(0, 0)).isEqualTo(opensAtOnce);
-    assertThat(isOpen(RolloutGate.STALE_NAMES_NANOS, 0)).isEqualTo(opensWithFreshNames);
+    assertThat(isOpen(0, 0)).isEqualTo(opens);
+    assertThat(isOpen(LATER_NANOS, 0)).isEqualTo(opens);
   }
 
   @Test
   void itStaysOpenWhenAnotherPeerRestarts() {
     assertThat(isOpen(0, 0)).isTrue();
     reached.put(THIRD, Reach.PARTIAL);
-    assertThat(isOpen(RolloutGate.STALE_NAMES_NANOS, 0)).isTrue();
+    assertThat(isOpen(LATER_NANOS, 0)).isTrue();
   }
 
   @Test

@@ -9,7 +9,6 @@ import io.holdfast.raft.message.CodecException.Reason;
 import io.holdfast.raft.message.FrameCodec;
 import io.holdfast.raft.message.Message.ApplicationMessage;
 import io.holdfast.raft.message.Message.TimeoutNow;
-import io.holdfast.raft.message.Sender;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -102,7 +101,7 @@ class HostileBytesTest {
   void whatIsNoFrameOrBrokenIsRefusedByItsReason() throws IOException {
     byte[] frame =
         new FrameCodec(TestPeer.CLUSTER, new PeerId(2), 5)
-            .encode(Sender.of(new PeerId(2)), List.of(new PeerId(1)), new TimeoutNow(3));
+            .encode(TestPeer.sender(new PeerId(2)), List.of(new PeerId(1)), new TimeoutNow(3));
     byte[] altered = frame.clone();
     altered[frame.length - 1] ^= 1;
     byte[] unknownVersion = frame.clone();
@@ -174,7 +173,9 @@ class HostileBytesTest {
     byte[] frame =
         new FrameCodec(TestPeer.CLUSTER, new PeerId(2), 5)
             .encode(
-                Sender.of(new PeerId(2)), List.of(new PeerId(1)), new ApplicationMessage(garbage));
+                TestPeer.sender(new PeerId(2)),
+                List.of(new PeerId(1)),
+                new ApplicationMessage(garbage));
     return switch (kind % 8) {
       case 0 -> new byte[0]; // connected, and silent
       case 1 -> garbage;

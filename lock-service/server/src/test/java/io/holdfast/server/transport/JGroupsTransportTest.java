@@ -4,6 +4,7 @@ import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.api.Limits;
 import io.holdfast.cli.cluster.Ports;
 import io.holdfast.fixtures.Waits;
 import io.holdfast.raft.Member;
@@ -30,6 +31,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JGroupsTransportTest {
   private static final int BURST = 5_000;
@@ -60,7 +63,7 @@ class JGroupsTransportTest {
         TestPeer three = TestPeer.start(3)) {
       TestPeer.connect(one, two, three);
       for (Message message : MessageSamples.all()) {
-        one.transport.send(Sender.of(one.id), List.of(two.id, three.id), message);
+        one.transport.send(TestPeer.sender(one.id), List.of(two.id, three.id), message);
         for (TestPeer receiver : List.of(two, three)) {
           TestPeer.Received received = receiver.next();
           assertThat(received.from()).isEqualTo(one.id);
@@ -68,6 +71,39 @@ class JGroupsTransportTest {
               .isEqualTo(MessageCodec.encode(message));
         }
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, Limits.FEATURE_LEVEL_MIN - 1})
+  void aSenderBelowTheMinimumLevelIsIgnoredAndNamedOnce(int level) throws InterruptedException {
+    try (TestPeer old = TestPeer.start(1);
+        TestPeer two = TestPeer.start(2)) {
+      TestPeer.connect(old, two);
+      old.reach(two);
+      Message last = new TimeoutNow(2);
+      Runnable sendOldThenCurrent =
+          () -> {
+            for (int i = 0; i < 10; i++) {
+              old.transport.send(
+                  new Sender(old.id, level, 0, 0), List.of(two.id), new TimeoutNow(1));
+            }
+            old.transport.send(
+                new Sender(old.id, Limits.FEATURE_LEVEL_MIN, 0, 0), List.of(two.id), last);
+            await("the last message")
+                .until(() -> two.received.stream().anyMatch(it -> it.message().equals(last)));
+          };
+
+      List<String> lines = LoggedLines.during(JGroupsTransport.class.getName(), sendOldThenCurrent);
+
+      assertThat(two.received)
+          .extracting(TestPeer.Received::message)
+          .doesNotContain(new TimeoutNow(1));
+      assertThat(lines)
+          .filteredOn(line -> line.startsWith("ignoring"))
+          .singleElement()
+          .asString()
+          .contains("peer-1", "feature level " + level, "needs 10");
     }
   }
 
@@ -170,7 +206,7 @@ class JGroupsTransportTest {
     PeerId one = new PeerId(1);
     byte[] frame =
         new FrameCodec(TestPeer.CLUSTER, one, 5)
-            .encode(Sender.of(one), List.of(new PeerId(3)), new TimeoutNow(9));
+            .encode(TestPeer.sender(one), List.of(new PeerId(3)), new TimeoutNow(9));
     // The address of peer 3 belongs to peer 2 by now, and peer 1 runs a release without pings.
     try (TestPeer two = TestPeer.start(2);
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), two.transport.port())) {

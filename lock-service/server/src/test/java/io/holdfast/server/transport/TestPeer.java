@@ -3,6 +3,7 @@ package io.holdfast.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.HostAndPort;
+import io.holdfast.api.Limits;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.Message;
@@ -73,12 +74,17 @@ final class TestPeer implements Transport.Listener, AutoCloseable {
     }
   }
 
+  /** A peer of this version that has no identities. */
+  static Sender sender(PeerId peer) {
+    return new Sender(peer, Limits.FEATURE_LEVEL, 0, 0);
+  }
+
   Member member() {
     return member(id.value(), transport.port());
   }
 
   void send(PeerId receiver, Message message) {
-    transport.send(Sender.of(id), List.of(receiver), message);
+    transport.send(sender(id), List.of(receiver), message);
   }
 
   void ping(PeerId receiver, long number) {

@@ -11,7 +11,6 @@ import io.holdfast.fixtures.Identity;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.MessageCodec;
-import io.holdfast.raft.message.Sender;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +42,7 @@ class TlsTransportTest {
         TestPeer three = start(3, "peer")) {
       TestPeer.connect(one, two, three);
       for (Message message : MessageSamples.all()) {
-        one.transport.send(Sender.of(one.id), List.of(two.id, three.id), message);
+        one.transport.send(TestPeer.sender(one.id), List.of(two.id, three.id), message);
         for (TestPeer receiver : List.of(two, three)) {
           assertThat(MessageCodec.encode(receiver.next().message()))
               .isEqualTo(MessageCodec.encode(message));
