@@ -155,7 +155,6 @@ final class PeerConfiguration {
             new PeerServiceSettings.Told(
                 config.get(ConfigKeys.LIMIT_REQUESTS_PER_CONNECTION),
                 io.holdfast.api.Limits.FRAME_BYTES_MAX))
-        .withOwnerAsWaiter(config.get(ConfigKeys.SESSION_OWNER_AS_WAITER))
         .withFailsFast(config.get(ConfigKeys.CLIENT_FAIL_FAST))
         .withPeriods(
             new PeriodSettings(

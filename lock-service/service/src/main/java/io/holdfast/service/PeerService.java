@@ -2,8 +2,8 @@ package io.holdfast.service;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
-import io.holdfast.api.Feature;
 import io.holdfast.api.LeaderHint;
+import io.holdfast.api.Limits;
 import io.holdfast.api.Op;
 import io.holdfast.api.PeerBuild;
 import io.holdfast.api.Reply;
@@ -268,7 +268,7 @@ public final class PeerService implements EventLoop {
 
   private void takeInTurn(Call forwarded) {
     if (forwarded.request().op() == Op.KEEP_ALIVE || forwarded.client().isEmpty()) {
-      takeForwarded(forwarded); // A peer of an older version does not tell for whom it asks.
+      takeForwarded(forwarded);
     } else if (!turns.take(
         forwarded.client(), null, forwarded.request().op(), () -> takeForwarded(forwarded))) {
       calls.refuseForwarded(forwarded, ErrorCode.OVERLOADED);
@@ -414,6 +414,7 @@ public final class PeerService implements EventLoop {
 
   private void endTurn() {
     context.clearNodeAsked();
+    beginServingIfDue();
     limits = context.machine().capacity().limits();
     tellLeader();
     admission.endTurn();
@@ -437,6 +438,17 @@ public final class PeerService implements EventLoop {
     if (context.nowNanos() - measuredNanos >= MEASURE_EVERY_NANOS) {
       measuredNanos = context.nowNanos();
       measure();
+    }
+  }
+
+  /** Until then requests are held, so no command of a client runs by the rules of an old level. */
+  private void beginServingIfDue() {
+    if (context.isEstablished()
+        && !context.isReady()
+        && context.machine().level() >= Limits.FEATURE_LEVEL_MIN) {
+      context.setReady();
+      leaderRequests.lead();
+      calls.leadershipChanged();
     }
   }
 
@@ -491,9 +503,6 @@ public final class PeerService implements EventLoop {
     boolean isForwarded = call.origin() instanceof Call.Origin.Peer;
     if (call.isDone()) {
       return;
-    }
-    if (leader != null && !Feature.CACHING.isIn(context.machine().level())) {
-      call.setRequest(call.request().withoutCaching()); // The hold will be an ordinary one.
     }
     if (context.isReady()) {
       leaderRequests.serve(call);
@@ -591,7 +600,10 @@ public final class PeerService implements EventLoop {
     builds.announceIfDue(status.configuration().members().keySet());
     context.clock().noteApplied(context.appliedIndex());
     observer.measure(status, context.isReady(), context.nowNanos());
-    leaderRequests.measure(status.featureLevel());
+    if (context.isEstablished()) {
+      leaderRequests.raiseLevel(status.featureLevel());
+    }
+    leaderRequests.measure();
     tellShortage();
     events.measure();
     observer.sweepLimits(events.fullestLimit(), events.fullestShare());
@@ -648,9 +660,9 @@ public final class PeerService implements EventLoop {
 
     @Override
     public void leaderReady(long term, long nowNanos) {
-      context.setReady();
-      leaderRequests.lead(context.node().status().featureLevel());
-      calls.leadershipChanged();
+      context.setEstablished();
+      leaderRequests.raiseLevel(context.node().status().featureLevel());
+      beginServingIfDue();
     }
 
     @Override
@@ -687,7 +699,7 @@ public final class PeerService implements EventLoop {
       if (snapshotLast.index() > storedSnapshotIndex) {
         context.metrics().add(PeerCounter.SNAPSHOTS_RESTORED);
       }
-      context.setRestored(snapshotLast.index());
+      context.setApplied(snapshotLast.index());
       context.renewLeaderHint();
       context.machine().drainEvents();
       lookAgain(snapshotLast.index());

@@ -5,7 +5,6 @@ import static io.holdfast.service.ServiceCluster.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
-import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Holder;
 import io.holdfast.api.LostHold;
@@ -14,8 +13,6 @@ import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.locks.codec.CommandCodec;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** One acquire is one hold, as clients see it. */
@@ -53,51 +50,25 @@ public class HoldsOfClientsTest {
   }
 
   @Test
-  void twoAcquiresOfOneSessionCompeteWhateverPeersThereAre() {
-    // One that announces nothing, as the first release does, keeps all at level 0.
-    AtomicInteger started = new AtomicInteger();
-    ServiceCluster mixed =
-        new ServiceCluster(
-            1,
-            settings -> started.getAndIncrement() == 0 ? settings.withFeatureLevel(0) : settings,
-            UnaryOperator.identity());
-    ServiceCluster uniform = new ServiceCluster(1);
-    activate(uniform);
-    for (ServiceCluster cluster : new ServiceCluster[] {mixed, uniform}) {
-      ServiceCluster.Client client = cluster.client(cluster.follower());
-      long session = client.openSession("a", 60_000);
-      Reply.Granted granted = client.call(Reply.Granted.class, acquire(session, 1, "x", 0));
-      client.call(Reply.Busy.class, acquire(session, 2, "x", 0));
-      Reply.Granted again = client.call(Reply.Granted.class, acquire(session, 1, "x", 0));
-      assertThat(again.token()).isEqualTo(granted.token());
-      assertThat(granted.repeated()).isFalse();
-      assertThat(again.repeated()).isTrue();
-      Request release = release(session, 3, "x", granted.token());
-      assertThat(client.call(Reply.Released.class, release).repeated()).isFalse();
-      assertThat(client.call(Reply.Released.class, release).repeated()).isTrue();
-      client.call(Reply.Granted.class, acquire(session, 4, "x", 0));
-    }
-    assertThat(mixed.leader().machine().level()).isZero();
-  }
-
-  @Test
-  void aResizeIsRefusedWhileOneMemberIsOlder() {
-    AtomicInteger started = new AtomicInteger();
-    ServiceCluster cluster =
-        new ServiceCluster(
-            1,
-            settings -> started.getAndIncrement() == 0 ? settings.withFeatureLevel(3) : settings,
-            UnaryOperator.identity());
+  void twoAcquiresOfOneSessionCompete() {
+    ServiceCluster cluster = new ServiceCluster(1);
     ServiceCluster.Client client = cluster.client(cluster.follower());
-    Reply.Failed refused = client.call(Reply.Failed.class, new Request.Resize("s", 2, null));
-    assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
-    assertThat(refused.message()).contains("resize", "older version");
+    long session = client.openSession("a", 60_000);
+    Reply.Granted granted = client.call(Reply.Granted.class, acquire(session, 1, "x", 0));
+    client.call(Reply.Busy.class, acquire(session, 2, "x", 0));
+    Reply.Granted again = client.call(Reply.Granted.class, acquire(session, 1, "x", 0));
+    assertThat(again.token()).isEqualTo(granted.token());
+    assertThat(granted.repeated()).isFalse();
+    assertThat(again.repeated()).isTrue();
+    Request release = release(session, 3, "x", granted.token());
+    assertThat(client.call(Reply.Released.class, release).repeated()).isFalse();
+    assertThat(client.call(Reply.Released.class, release).repeated()).isTrue();
+    client.call(Reply.Granted.class, acquire(session, 4, "x", 0));
   }
 
   @Test
   void aLockIsReleasedAlthoughTheLeaderHasNotAppliedItsGrant() {
-    ServiceCluster cluster =
-        new ServiceCluster(1, settings -> settings.withFeatureLevel(0), UnaryOperator.identity());
+    ServiceCluster cluster = new ServiceCluster(1);
     ServicePeer leader = cluster.settledLeader();
     ServiceCluster.Client client = cluster.client(cluster.follower());
     long session = client.openSession("a", 60_000);

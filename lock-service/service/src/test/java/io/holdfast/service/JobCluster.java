@@ -1,10 +1,7 @@
 package io.holdfast.service;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.CronCalendar;
-import io.holdfast.api.Feature;
 import io.holdfast.api.JobFilter;
 import io.holdfast.api.JobOptions;
 import io.holdfast.api.JobStatus;
@@ -35,18 +32,21 @@ final class JobCluster {
   final long session;
   private long requests;
 
-  JobCluster(Feature newest) {
+  JobCluster() {
+    this(List.of());
+  }
+
+  /**
+   * @param stored the commands of the log from which the peers start; empty for new peers
+   */
+  JobCluster(List<byte[]> stored) {
     cluster =
         new ServiceCluster(
-            1,
-            node -> node.withFeatureLevel(newest.level()),
-            settings -> settings.withPeriods(PeriodSettings.byClock(() -> now)));
-    assertThat(
-            cluster.world.runUntil(
-                () ->
-                    cluster.peers().stream().allMatch(it -> it.machine().level() == newest.level()),
-                20_000))
-        .isTrue();
+            1, node -> node, settings -> settings.withPeriods(PeriodSettings.byClock(() -> now)));
+    if (!stored.isEmpty()) {
+      cluster.restartFrom(stored);
+    }
+    HoldsOfClientsTest.activate(cluster);
     client = cluster.client(cluster.follower());
     session = client.openSession("host", HOUR);
   }

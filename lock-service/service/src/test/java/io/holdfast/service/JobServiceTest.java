@@ -11,6 +11,7 @@ import io.holdfast.api.Attempt;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Feature;
+import io.holdfast.api.FencingToken;
 import io.holdfast.api.JobFilter;
 import io.holdfast.api.JobOptions;
 import io.holdfast.api.JobRow;
@@ -23,11 +24,16 @@ import io.holdfast.api.PeriodRequest;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
+import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Skip;
-import io.holdfast.service.call.Commands;
+import io.holdfast.locks.codec.CommandCodec;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.PeriodClaim;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JobServiceTest {
   private static final String NIGHTLY = "0 3 * * *";
 
-  private final JobCluster on = new JobCluster(Feature.JOB_HISTORY);
+  private final JobCluster on = new JobCluster();
 
   private List<PeriodOutcome> outcomes() {
     return on.status().periods().stream().map(it -> it.entry().outcome()).toList();
@@ -89,31 +95,24 @@ class JobServiceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "EVERY_START_CONFIRMED, true,  false, false",
-    "EVERY_START_CONFIRMED, true,  true,  true",
-    "EVERY_START_CONFIRMED, false, false, true",
-    "CONFIRMED_STARTS,      true,  false, true"
-  })
+  @CsvSource({"true, false, false", "true, true, true", "false, false, true"})
   void anImmediateGrantCountsUnlessItsCallerOwesAConfirmation(
-      Feature newest, boolean confirmsEveryStart, boolean confirms, boolean counts) {
-    JobCluster peers = new JobCluster(newest);
+      boolean confirmsEveryStart, boolean confirms, boolean counts) {
     PeriodRequest atMostOnce =
         new PeriodRequest(MONDAY, null, 0, 1)
             .with(new JobOptions(0, 0, "", true, confirmsEveryStart));
-    Request acquire = peers.acquire("job", atMostOnce);
-    Reply.Granted grant = peers.client.call(Reply.Granted.class, acquire);
+    Request acquire = on.acquire("job", atMostOnce);
+    Reply.Granted grant = on.client.call(Reply.Granted.class, acquire);
     assertThat(grant.attempt())
         .isEqualTo(new Attempt(MONDAY, 1, confirms || !counts))
-        .as("a retry through an older peer")
-        .isEqualTo(peers.client.call(Reply.Granted.class, acquire.withPeriodFor(9)).attempt());
+        .as("a retry")
+        .isEqualTo(on.client.call(Reply.Granted.class, acquire).attempt());
     if (confirms) {
-      peers.client.call(
-          Reply.Started.class, new Request.Start(peers.session, "job", grant.token()));
+      on.client.call(Reply.Started.class, new Request.Start(on.session, "job", grant.token()));
     }
-    peers.client.call(Reply.class, new Request.ForceRelease("job", null));
+    on.client.call(Reply.class, new Request.ForceRelease("job", null, 0, true));
 
-    assertThat(peers.client.call(Reply.class, peers.acquire("job", atMostOnce)))
+    assertThat(on.client.call(Reply.class, on.acquire("job", atMostOnce)))
         .isInstanceOf(counts ? Reply.Skipped.class : Reply.Granted.class);
   }
 
@@ -219,24 +218,13 @@ class JobServiceTest {
   }
 
   @Test
-  void levelEightServesCronAndRefusesOnlyWhatItCannotKeep() {
-    JobCluster old = new JobCluster(Feature.PERIODS);
-    old.end(old.begin("job", old.cron(NIGHTLY)), 1);
-    Request delayed = old.acquire("job", old.cron(NIGHTLY).with(JobOptions.NONE.withRetryDelay(1)));
-    assertThat(old.client.call(Reply.Failed.class, delayed).message()).contains("feature level 9");
-    assertThat(old.client.call(Reply.Failed.class, new Request.RetireJobs("j", "", null)).message())
-        .contains("upgrade all peers");
-  }
-
-  @Test
   void anOverdueRecordOfLevelEightHasMissedAPeriodOnlyByACalendar() {
     PeriodRequest daily = new PeriodRequest(MONDAY, new PeriodCalendar(DAY, 3 * HOUR, ZONE), 0, 0);
     PeriodRequest named = new PeriodRequest(MONDAY, null, MONDAY + DAY, 0);
     Map.of(daily, JobState.MISSED, named, JobState.LATE)
         .forEach(
             (period, state) -> {
-              JobCluster old = new JobCluster(Feature.PERIODS);
-              old.end(old.begin("job", period), 0);
+              JobCluster old = afterLevelEight(MONDAY, period, List.of());
               old.now += 2 * DAY - 1;
               assertThat(old.status().state()).isEqualTo(JobState.OK);
               old.now++;
@@ -246,21 +234,39 @@ class JobServiceTest {
 
   @Test
   void aFridayRunOfLevelEightMayLastUntilMonday() {
-    JobCluster old = new JobCluster(Feature.PERIODS);
     long friday = MONDAY + 4 * DAY;
-    old.now = friday;
-    old.end(old.begin("job", new PeriodRequest(friday - DAY, null, friday, 0)), 0);
-    old.begin("job", new PeriodRequest(friday, null, friday + 3 * DAY, 0));
-    old.now += 2 * DAY;
+    PeriodRequest weekend = new PeriodRequest(friday, null, friday + 3 * DAY, 0);
+    JobCluster old =
+        afterLevelEight(
+            friday,
+            new PeriodRequest(friday - DAY, null, friday, 0),
+            List.of(ServiceCluster.storedAcquire(3, "job", PeriodClaim.of(weekend))));
+    old.now = friday + 2 * DAY;
     assertThat(old.status().state()).isEqualTo(JobState.RUNNING);
   }
 
-  @Test
-  void aRequestForAnOlderLeaderLosesOnlyTheFieldsAboveItsLevel() {
-    Request plain = on.acquire("job", on.cron(NIGHTLY));
-    Request full = plain.with("thread", null);
-    assertThat(Commands.forLevel(full, 9)).isEqualTo(full);
-    assertThat(Commands.forLevel(full, 1)).isEqualTo(full.withPeriodFor(8)).isNotEqualTo(full);
-    assertThat(Commands.forLevel(full, 0)).isEqualTo(plain.withPeriodFor(8));
+  /** Peers with a log of level 8, in which a period succeeded and then these commands ran. */
+  private static JobCluster afterLevelEight(
+      long wallMillis, PeriodRequest succeeded, List<Command> then) {
+    Stream<Command> run =
+        Stream.of(
+            new Command.OpenSession("old", HOUR, "test", "", ""),
+            new Command.Activate(Feature.PERIODS.level()),
+            ServiceCluster.storedAcquire(1, "job", PeriodClaim.of(succeeded)),
+            new Command.Release(
+                new io.holdfast.locks.command.Request(
+                    ServiceCluster.FIRST_STORED_INDEX, RequestId.of(2), 0),
+                LockName.of("job"),
+                "main",
+                new FencingToken(1),
+                0,
+                RunOutcome.SUCCEEDED,
+                null,
+                false,
+                false));
+    return new JobCluster(
+        Stream.concat(run, then.stream())
+            .map(it -> CommandCodec.encode(it, it instanceof Command.OpenSession ? 0 : wallMillis))
+            .toList());
   }
 }

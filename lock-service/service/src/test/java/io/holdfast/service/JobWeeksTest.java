@@ -7,7 +7,6 @@ import static io.holdfast.service.JobCluster.MONDAY;
 import static io.holdfast.service.JobCluster.ZONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.api.Feature;
 import io.holdfast.api.JobState;
 import io.holdfast.api.JobStatus;
 import io.holdfast.api.PeriodOutcome;
@@ -28,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * due times by looking at every hour, and remembers every period.
  */
 class JobWeeksTest {
-  private final JobCluster on = new JobCluster(Feature.JOB_HISTORY);
+  private final JobCluster on = new JobCluster();
 
   /** By beginning; a period that is absent has had no attempt. */
   private final TreeMap<Long, PeriodOutcome> outcomes = new TreeMap<>();

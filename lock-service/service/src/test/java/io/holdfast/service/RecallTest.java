@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Event;
-import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Limits;
@@ -16,8 +15,6 @@ import io.holdfast.api.RequestId;
 import io.holdfast.service.metrics.PeerCounter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -186,27 +183,5 @@ public class RecallTest {
     cluster.world.runMillis(1);
     assertThat(cluster.leader().service().metrics().count(PeerCounter.PROPOSALS))
         .isEqualTo(before + 1);
-  }
-
-  @Test
-  void whileAPeerIsOlderTheHoldIsAnOrdinaryOne() {
-    for (int level : new int[] {0, Feature.CACHING.level() - 1}) {
-      AtomicInteger started = new AtomicInteger();
-      ServiceCluster mixed =
-          new ServiceCluster(
-              1,
-              settings ->
-                  started.getAndIncrement() == 0 ? settings.withFeatureLevel(level) : settings,
-              UnaryOperator.identity());
-      for (ServicePeer peer : List.of(mixed.settledLeader(), mixed.follower())) {
-        ServiceCluster.Client client = mixed.client(peer);
-        long own = client.openSession("at " + peer.id(), 60_000);
-        String lock = "x" + own;
-        assertThat(client.call(Reply.Granted.class, cached(own, 1, lock)).cached()).isFalse();
-        assertThat(client.call(Reply.Busy.class, acquire(own, 2, lock, 0)).holders())
-            .noneMatch(Holder::cached);
-        assertThat(client.events(Event.Recall.class)).isEmpty();
-      }
-    }
   }
 }

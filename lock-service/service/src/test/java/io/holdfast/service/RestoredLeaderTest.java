@@ -9,7 +9,6 @@ import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
 import io.holdfast.raft.SnapshotDescriptor;
-import io.holdfast.raft.driver.RaftNodeSettings;
 import io.holdfast.raft.driver.SnapshotPolicy;
 import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.service.backup.BackupsTest;
@@ -23,10 +22,9 @@ class RestoredLeaderTest {
   /** After every entry, so also after the empty one of a new leader. */
   private static final SnapshotPolicy ALWAYS = new SnapshotPolicy(1, 1 << 20, 5, 1 << 10, 2);
 
-  private static ServiceCluster restoredAt(int level) {
+  private static ServiceCluster restored() {
     ServiceCluster cluster =
-        new ServiceCluster(
-            3, it -> it.withSnapshots(ALWAYS).withFeatureLevel(level), UnaryOperator.identity());
+        new ServiceCluster(3, it -> it.withSnapshots(ALWAYS), UnaryOperator.identity());
     ServicePeer first = cluster.settledLeader();
     cluster.client(first).openSession("a", 60_000);
     handOver(cluster, cluster.follower());
@@ -51,7 +49,7 @@ class RestoredLeaderTest {
 
   @Test
   void itsFollowersServe() {
-    ServiceCluster cluster = restoredAt(RaftNodeSettings.FEATURE_LEVEL);
+    ServiceCluster cluster = restored();
     assertThat(index(cluster, false)).as("the premise").isGreaterThan(index(cluster, true));
 
     cluster.world.runMillis(6_000);
@@ -64,7 +62,7 @@ class RestoredLeaderTest {
 
   @Test
   void aRestoredBackupStartsNoWatchBeforeItHasACluster() {
-    ServiceCluster cluster = restoredAt(RaftNodeSettings.FEATURE_LEVEL);
+    ServiceCluster cluster = restored();
     ServicePeer peer = cluster.settledLeader();
     SnapshotDescriptor taken = peer.image().newestSnapshot().orElseThrow();
     byte[] state = Objects.requireNonNull(peer.image().snapshotBytes(taken.id()));
@@ -82,14 +80,5 @@ class RestoredLeaderTest {
         cluster.client(peer).call(Reply.Failed.class, new Request.Watch("x", null, 0));
 
     assertThat(refusal.error()).isEqualTo(ErrorCode.NO_LEADER);
-  }
-
-  /** Followers below level 6 compare the leader's index with their last command. */
-  @Test
-  void olderFollowersApplyACommandAtTheIndexThatItReports() {
-    for (int level : new int[] {0, 5}) {
-      ServiceCluster cluster = restoredAt(level);
-      assertThat(index(cluster, false)).isEqualTo(index(cluster, true));
-    }
   }
 }

@@ -4,14 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Event;
+import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.RequestMessage;
+import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.LockName;
+import io.holdfast.locks.command.PeriodClaim;
 import io.holdfast.raft.Configuration;
+import io.holdfast.raft.Entry;
+import io.holdfast.raft.EntryId;
+import io.holdfast.raft.HardState;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.driver.RaftNodeSettings;
+import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.service.call.ClientChannel;
 import io.holdfast.service.settings.PeerServiceSettings;
 import java.util.ArrayList;
@@ -21,9 +29,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Peers, usually three, under virtual time, and clients that talk to them. */
 public final class ServiceCluster {
+  /** The index of the first command of {@link #restartFrom}. */
+  public static final long FIRST_STORED_INDEX = 2;
+
   public final ServiceWorld world;
   private final Map<PeerId, ServicePeer> peers = new LinkedHashMap<>();
 
@@ -63,6 +75,32 @@ public final class ServiceCluster {
     return new Member(new PeerId(id), "host-" + id + ":7800", "host-" + id + ":7070");
   }
 
+  /** Restarts the peers, which must not have run yet, on a stored log of these commands. */
+  public void restartFrom(List<byte[]> commands) {
+    List<Entry> log = new ArrayList<>(List.of(Entry.noOp(new EntryId(1, 1))));
+    commands.forEach(command -> log.add(Entry.command(new EntryId(1, log.size() + 1), command)));
+    for (ServicePeer peer : peers.values()) {
+      peer.crash();
+      peer.disk.prepare(new LogStorage.Batch(1, new HardState(1, null, 0), null, 0, log));
+      peer.start();
+    }
+  }
+
+  /** A try of the session that a stored log opens with its first command. */
+  public static Command storedAcquire(long sequence, String lock, @Nullable PeriodClaim period) {
+    return new Command.Acquire(
+        new io.holdfast.locks.command.Request(FIRST_STORED_INDEX, RequestId.of(sequence), 0),
+        LockName.of(lock),
+        "main",
+        AcquireMode.exclusive(),
+        Command.NO_WAIT,
+        0,
+        null,
+        false,
+        List.of(),
+        period);
+  }
+
   /** Starts a peer that knows the members, but is not a member yet. */
   public ServicePeer startNewcomer(int id) {
     PeerId self = new PeerId(id);
@@ -91,6 +129,7 @@ public final class ServiceCluster {
   public Optional<ServicePeer> findLeader() {
     return peers.values().stream()
         .filter(peer -> peer.isUp() && peer.node().status().ready())
+        .filter(peer -> peer.machine().level() >= Limits.FEATURE_LEVEL_MIN)
         .max(java.util.Comparator.comparingLong(peer -> peer.node().status().term()));
   }
 

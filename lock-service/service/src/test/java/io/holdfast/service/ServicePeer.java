@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One peer that can be crashed, restarted and paused. */
 public final class ServicePeer extends SimPeer {
+  final ModelDisk disk;
+
   private final ServiceWorld world;
   private final PeerServiceSettings serviceSettings;
   private @Nullable RaftNode<CommandResult> node;
@@ -30,6 +32,15 @@ public final class ServicePeer extends SimPeer {
       Member member,
       RaftNodeSettings nodeSettings,
       PeerServiceSettings serviceSettings) {
+    this(world, member, nodeSettings, serviceSettings, new ModelDisk(world.simulated()));
+  }
+
+  private ServicePeer(
+      ServiceWorld world,
+      Member member,
+      RaftNodeSettings nodeSettings,
+      PeerServiceSettings serviceSettings,
+      ModelDisk disk) {
     super(
         world.simulated(),
         world.network(),
@@ -37,10 +48,11 @@ public final class ServicePeer extends SimPeer {
         new Parts(
             member,
             nodeSettings,
-            new ModelDisk(world.simulated()),
+            disk,
             new SimStorage.Health(100_000, 1_000_000),
             new PeerClock(0, 0)));
     this.world = world;
+    this.disk = disk;
     this.serviceSettings = serviceSettings;
     world.invariants().add(this);
   }

@@ -52,16 +52,6 @@ import picocli.CommandLine.Spec;
     })
 public final class SimulateCommand
     implements Callable<Integer>, Consumer<BiPredicate<String, Long>> {
-  /** The first release's names of faults, and today's. */
-  private static final Map<String, String> FORMER_FAULT_NAMES =
-      Map.of(
-          "crash", "kill",
-          "one-way", "oneway",
-          "duplication", "duplicate",
-          "reordering", "reorder",
-          "disk-stall", "disk-hang",
-          "clock-jump", "clock");
-
   private static final long SEEDS_MAX = 100_000_000L;
   private static final int STARTS_MAX = 100;
 
@@ -401,7 +391,7 @@ public final class SimulateCommand
     for (String name : names.split(",", -1)) {
       named.add(
           Arrays.stream(Fault.values())
-              .filter(fault -> fault.title().equals(FORMER_FAULT_NAMES.getOrDefault(name, name)))
+              .filter(fault -> fault.title().equals(name))
               .findFirst()
               .orElseThrow(
                   () ->

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.sim;
 
-import io.holdfast.api.Feature;
 import io.holdfast.api.Limits;
 import io.holdfast.chaos.sim.checks.Checks;
 import io.holdfast.chaos.sim.clients.Clients;
@@ -214,7 +213,7 @@ final class Liveness {
 
   private boolean nestsBesideMultiLock() {
     List<ClientHost> hosts = clients.running();
-    if (hosts.size() < 2 || !Feature.OVERTAKING.isIn(cluster.ledger().level())) {
+    if (hosts.size() < 2) {
       return true;
     }
     CompletableFuture<?> probe =

@@ -52,8 +52,7 @@ import org.jspecify.annotations.Nullable;
  *       hand, and reset.
  *   <li>An administrator: Resizes a semaphore.
  *   <li>A request generator: Draws valid and invalid requests, and resends any of them later. It
- *       works before, during and after an upgrade, except at feature level 0. It neither caches nor
- *       watches.
+ *       works before, during and after an upgrade. It neither caches nor watches.
  *   <li>Probes: Renew at the last moment, read from every supposed leader, and watch from any
  *       index.
  * </ul>

@@ -169,17 +169,14 @@ class SeedsTest {
 
   @Test
   @Tag("slow")
-  void theModelFollowsAnUpgradeFromEachLevelThatItKnows() {
+  void seedsUpgradeOldStoresAndTheLastRelease() {
     assertSeedsReach(
         SimOptions.DRAWN.withFaults(EnumSet.of(Fault.FORMER_VERSION)).withFaultMillis(6_000L),
         List.of(
-            "protocol: upgrade from level 3",
-            "protocol: upgrade from level 5",
-            "protocol: upgrade from level 6",
-            "protocol: upgrade from level 7",
-            "protocol: upgrade from level 8",
-            "period: granted after level 7",
-            "period: granted after level 8"));
+            "probe: retry of a grant from level 0",
+            "probe: retry of a grant from level 5",
+            "probe: retry of a grant from level 9",
+            "protocol: upgrade from level 10"));
   }
 
   @Test
@@ -267,7 +264,6 @@ class SeedsTest {
             "period: further attempt",
             "period: record restored from a backup",
             "period: refused as ahead",
-            "period: refused below its feature level",
             "period: reset",
             "period: run lost",
             "period: standby done",

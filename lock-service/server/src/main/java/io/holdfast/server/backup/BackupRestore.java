@@ -1,6 +1,7 @@
 package io.holdfast.server.backup;
 
 import io.holdfast.api.Feature;
+import io.holdfast.api.Limits;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
@@ -56,6 +57,8 @@ import org.jspecify.annotations.Nullable;
  *       are freed too. Only a state below {@link Feature#RECORDED_TIMERS} keeps them, as it does
  *       when its own version restores it.
  * </ul>
+ *
+ * <p>The restored state has at least the minimum feature level.
  */
 public final class BackupRestore {
   /** How far tokens and log indexes move on if the clock is wrong. */
@@ -218,6 +221,7 @@ public final class BackupRestore {
     BackupRestore restore = new BackupRestore(backup, new EntryId(Math.max(1, from.term()), index));
     restore.endSessions();
     restore.endKeptHolds();
+    restore.apply(new Command.Activate(Limits.FEATURE_LEVEL_MIN));
     restore.raiseTokens(byClock);
     restore.requireFree();
     return restore;

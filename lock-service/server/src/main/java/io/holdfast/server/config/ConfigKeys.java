@@ -258,14 +258,6 @@ public final class ConfigKeys {
           "If `session.ttl-max-millis` is not set, keep the maximum that the cluster last had,"
               + " instead of returning to the default. For files that serve both new and existing"
               + " clusters. That maximum also caps `session.ttl-min-millis`.");
-  public static final ConfigKey<Boolean> SESSION_OWNER_AS_WAITER =
-      defaulted(
-          "session.owner-as-waiter",
-          bool(),
-          false,
-          "Use the `owner` of an acquire for deadlock detection if it has no"
-              + " `waiter`. For applications in which each owner of a session is one"
-              + " thread. Must be the same on every peer.");
 
   public static final ConfigKey<Integer> PERIOD_AHEAD_MAX_MILLIS =
       defaulted(

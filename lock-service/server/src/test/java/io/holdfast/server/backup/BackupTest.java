@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Feature;
+import io.holdfast.api.Limits;
 import io.holdfast.api.RequestId;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.command.Command;
@@ -200,6 +201,7 @@ class BackupTest {
         .hasSize(2_502)
         .filteredOn(lock -> lock.holderCount() > 0)
         .hasSize(kept);
+    assertThat(backup.machine().level()).isEqualTo(Limits.FEATURE_LEVEL_MIN);
     assertThat(BackupRestore.restore(file, target("one", 1), MEMBERS, Instant.now()))
         .extracting(BackupRestore.Outcome::sessionsEnded, BackupRestore.Outcome::locksKept)
         .containsExactly(2_502, kept);

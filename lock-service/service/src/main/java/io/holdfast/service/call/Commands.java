@@ -40,15 +40,6 @@ public final class Commands {
     return request.requestId() == null ? request.identified(randomId(random), 0) : request;
   }
 
-  /** The request without the optional fields that a leader of this level would refuse. */
-  public static Request forLevel(Request request, int level) {
-    Request known =
-        Feature.REVOCATION_DELAY.isIn(level) ? request : request.withoutRevocationDelay();
-    Request plain = Feature.CACHING.isIn(level) ? known : known.withoutCaching();
-    return (Feature.SEPARATE_HOLDS.isIn(level) ? plain : plain.with(null, null))
-        .withPeriodFor(level);
-  }
-
   private static RequestId randomId(RandomGenerator random) {
     return RequestId.of(
         "peer-"
@@ -110,41 +101,11 @@ public final class Commands {
    * @throws RefusedException if the request cannot be valid
    */
   public static Command of(Call call, long session, PeerContext context) {
-    LockStateMachine machine = context.machine();
-    Command command = checked(() -> build(call, session, context));
-    if (!Feature.SEPARATE_HOLDS.isIn(machine.level())) {
-      requireFormer(command);
-    }
-    if (command instanceof Command.Resize && !Feature.RESIZING.isIn(machine.level())) {
-      throw new RefusedException(Op.RESIZE.notInForce());
-    }
-    return command;
-  }
-
-  /** Refuses requests that a peer of the first release cannot carry out. */
-  private static void requireFormer(Command command) {
-    if (command instanceof Command.Acquire acquire) {
-      requireNone("holdMillis", acquire.holdMillis());
-    } else if (command instanceof Command.AcquireAll acquire) {
-      requireNone("holdMillis", acquire.holdMillis());
-    } else if (command instanceof Command.Release release) {
-      requireNone("keepMillis", release.keepMillis());
-    }
-  }
-
-  private static void requireNone(String field, long value) {
-    if (value != 0) {
-      throw refused(
-          field,
-          Long.toString(value),
-          field + " is not enabled yet: a peer of the cluster runs an older version");
-    }
+    return checked(() -> build(call, session, context));
   }
 
   private static Command build(Call call, long session, PeerContext context) {
     LimitsInForce limits = context.machine().capacity().limits();
-    boolean ownerAsWaiter = context.settings().ownerAsWaiter();
-    boolean hasHistory = Feature.JOB_HISTORY.isIn(context.machine().level());
     boolean delays = Feature.REVOCATION_DELAY.isIn(context.machine().level());
     Request request = call.request();
     return switch (request.op()) {
@@ -165,16 +126,12 @@ public final class Commands {
             ask.mode(),
             ask.waitMillis(),
             ask.holdMillis(),
-            ask.waiter() == null && ownerAsWaiter ? ask.owner() : ask.waiter(),
+            ask.waiter(),
             ask.cached(),
             holds(ask.using()),
             ask.period() == null
                 ? null
-                : hasHistory
-                    ? PeriodClaim.of(
-                        ask.period().forLevel(context.machine().level()),
-                        context.settings().periods().reservePercent())
-                    : PeriodClaim.of(ask.period()));
+                : PeriodClaim.of(ask.period(), context.settings().periods().reservePercent()));
       }
       case ACQUIRE_ALL -> {
         Request.AcquireAll ask = (Request.AcquireAll) request;
@@ -186,7 +143,7 @@ public final class Commands {
                 .toList(),
             ask.waitMillis(),
             ask.holdMillis(),
-            ask.waiter() == null && ownerAsWaiter ? ask.owner() : ask.waiter(),
+            ask.waiter(),
             holds(ask.using()));
       }
       case RELEASE -> {
@@ -198,7 +155,7 @@ public final class Commands {
             new FencingToken(ask.token()),
             ask.keepMillis(),
             ask.outcome(),
-            hasHistory ? ask.exitCode() : null,
+            ask.exitCode(),
             delays && ask.workEnded(),
             delays && ask.maxHold());
       }
@@ -218,8 +175,11 @@ public final class Commands {
         Request.ForceRelease ask = (Request.ForceRelease) request;
         // Another administrator's id, or the same for another lock, is another request.
         String own = call.principal() + "/" + ask.lock() + "/" + nonce(ask.requestId());
-        if (!delays) {
-          requireNone("token", ask.token());
+        if (!delays && ask.token() != 0) {
+          throw refused(
+              "token",
+              Long.toString(ask.token()),
+              "token is not enabled yet: a peer of the cluster runs an older version");
         }
         yield new Command.ForceRelease(
             digest("force/" + own),

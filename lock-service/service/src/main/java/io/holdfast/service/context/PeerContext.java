@@ -1,6 +1,5 @@
 package io.holdfast.service.context;
 
-import io.holdfast.api.Feature;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.codec.CommandCodec;
@@ -28,10 +27,10 @@ public final class PeerContext {
   private final PeerClock clock = new PeerClock();
   private @Nullable RaftNode<CommandResult> node;
   private long appliedIndex;
-  private boolean asRestored;
   private Role role = Role.FOLLOWER;
   private long term;
   private @Nullable PeerId leader;
+  private boolean established;
   private boolean ready;
   private @Nullable LeaderHint leaderHint;
   private boolean nodeAsked;
@@ -100,7 +99,7 @@ public final class PeerContext {
 
   /** The command as this peer proposes it. */
   public byte[] encode(Command command) {
-    return CommandCodec.encode(command, Feature.PERIODS.isIn(machine.level()) ? wallMillis() : 0);
+    return CommandCodec.encode(command, wallMillis());
   }
 
   /** The last command, or the snapshot, that the local state contains. */
@@ -116,18 +115,7 @@ public final class PeerContext {
     return node().core().appliedIndex();
   }
 
-  /** Whether no command was applied since a snapshot was restored. */
-  public boolean isAsRestored() {
-    return asRestored;
-  }
-
-  public void setRestored(long index) {
-    appliedIndex = index;
-    asRestored = true;
-  }
-
   public void setApplied(long index) {
-    asRestored = false;
     appliedIndex = index;
   }
 
@@ -137,7 +125,8 @@ public final class PeerContext {
   }
 
   public void setLeadership(Role newRole, long newTerm, @Nullable PeerId newLeader) {
-    ready = ready && newRole == Role.LEADER && newTerm == term;
+    established = established && newRole == Role.LEADER && newTerm == term;
+    ready = ready && established;
     role = newRole;
     term = newTerm;
     leader = newLeader;
@@ -175,6 +164,10 @@ public final class PeerContext {
     return node().core().configuration().retired().contains(self);
   }
 
+  public void setEstablished() {
+    established = true;
+  }
+
   public void setReady() {
     ready = true;
   }
@@ -192,6 +185,11 @@ public final class PeerContext {
   }
 
   /** Whether this peer leads and has applied an entry of its own term. */
+  public boolean isEstablished() {
+    return established;
+  }
+
+  /** Whether this peer serves as leader: it is established, and has the minimum feature level. */
   public boolean isReady() {
     return ready;
   }

@@ -43,8 +43,7 @@ sealed interface ForwardFrame {
    *
    * @param correlation unique within the life of the asking peer
    * @param principal who asks; empty if clients need no credentials
-   * @param address where the client is; empty if it has a principal or the receiver knows no
-   *     addresses
+   * @param address where the client is; empty if it has a principal, or is unknown
    * @param request the request as a client would send it
    */
   record Ask(long correlation, String principal, String address, byte[] request) {}

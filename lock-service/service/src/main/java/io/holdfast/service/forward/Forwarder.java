@@ -14,8 +14,6 @@ import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.Role;
 import io.holdfast.service.call.Call;
 import io.holdfast.service.call.CallSink;
-import io.holdfast.service.call.Commands;
-import io.holdfast.service.call.PeriodLevels;
 import io.holdfast.service.call.Refusals;
 import io.holdfast.service.context.PeerContext;
 import io.holdfast.service.metrics.PeerCounter;
@@ -95,13 +93,12 @@ public final class Forwarder {
     underWay.put(correlation, call);
     ping.sent(leader, context.nowNanos());
     byte[] bytes = ProtocolCodec.encodeRequest(new RequestMessage(correlation, call.request()));
-    String address = Feature.ADDRESSES.isIn(context.machine().level()) ? call.address() : "";
     Long term = askTerms.put(leader, context.term());
     if (term != null && term != context.term()) {
       sendAsks(leader, term);
     }
     asks.computeIfAbsent(leader, key -> new ArrayList<>())
-        .add(new ForwardFrame.Ask(correlation, call.principal(), address, bytes));
+        .add(new ForwardFrame.Ask(correlation, call.principal(), call.address(), bytes));
     context.metrics().add(PeerCounter.FORWARDED);
   }
 
@@ -311,14 +308,10 @@ public final class Forwarder {
               boolean hasUnknownField =
                   decoded instanceof Reply.Failed failed
                       && failed.error() == ErrorCode.UNKNOWN_FIELD;
-              if (mayRefuseAField(decoded) && simplify(call)) {
-                olderLeader = hasUnknownField ? from : olderLeader;
+              if (hasUnknownField && simplify(call)) {
+                olderLeader = from;
                 call.setMayHaveEffect(false);
                 sink.notTaken(call, ErrorCode.NO_LEADER);
-              } else if (hasUnknownField && PeriodLevels.concerns(call.request())) {
-                sink.finish(call, PeriodLevels.notInForce(call.request()), answer.appliedIndex());
-              } else if (decoded instanceof Reply.Failed failed && "op".equals(failed.field())) {
-                sink.finish(call, call.request().op().notInForce(), answer.appliedIndex());
               } else {
                 sink.finish(call, decoded, answer.appliedIndex());
               }
@@ -339,22 +332,14 @@ public final class Forwarder {
   }
 
   /**
-   * Whether an older leader would answer so to a field that it does not know. One of level 8 blames
-   * {@code at} before it gets to {@code cron}. Any other refusal shows that it has understood.
-   */
-  static boolean mayRefuseAField(Reply reply) {
-    return reply instanceof Reply.Failed failed
-        && (failed.error() == ErrorCode.UNKNOWN_FIELD
-            || (failed.error() == ErrorCode.INVALID_REQUEST && "at".equals(failed.field())));
-  }
-
-  /**
    * Removes the fields above this peer's level, and says whether there were any. Only a refusal is
    * a reason for it, because that level lags after a restart.
    */
   private boolean simplify(Call call) {
     Request sent = call.request();
-    call.setRequest(Commands.forLevel(sent, context.machine().level()));
+    if (!Feature.REVOCATION_DELAY.isIn(context.machine().level())) {
+      call.setRequest(sent.withoutRevocationDelay());
+    }
     return !call.request().equals(sent);
   }
 }

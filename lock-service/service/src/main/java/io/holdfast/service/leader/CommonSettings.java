@@ -1,6 +1,6 @@
 package io.holdfast.service.leader;
 
-import io.holdfast.api.Feature;
+import io.holdfast.api.Limits;
 import io.holdfast.locks.codec.CommandCodec;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.Limit;
@@ -24,57 +24,27 @@ final class CommonSettings {
     this.proposer = proposer;
   }
 
-  void lead(int levelOfAll) {
-    if (context.isAsRestored() && !Feature.ANY_ANSWER_INDEX.isIn(context.machine().level())) {
-      proposeNoChange();
-    }
-    putLimitsInForce();
-    activate(levelOfAll);
-  }
-
-  void rest() {
-    activating = false;
-  }
-
-  /** If this proposal is lost, the next measurement repeats it. */
+  /**
+   * Raises the level to the highest that every member supports, and at least to the minimum. That
+   * one needs only a majority, because a peer below it cannot take part. If this proposal is lost,
+   * the next call repeats it.
+   */
   void activate(int levelOfAll) {
-    int level = Math.min(levelOfAll, CommandCodec.LEVEL_MAX);
+    int level = Math.max(Limits.FEATURE_LEVEL_MIN, Math.min(levelOfAll, CommandCodec.LEVEL_MAX));
     if (level > context.machine().level() && !activating) {
       activating = true;
-      proposer.propose(
-          new Command.Activate(level),
-          failure -> {
-            activating = false;
-            if (failure.isEmpty() && context.isReady()) {
-              putLimitsInForce();
-            }
-          });
+      proposer.propose(new Command.Activate(level), failure -> activating = false);
     }
-  }
-
-  /**
-   * This leader's answers carry the index of its snapshot, which need not be a command. An older
-   * follower would count as behind the leader until it has applied a later command.
-   */
-  private void proposeNoChange() {
-    long sessions = context.machine().capacity().limits().get(Limit.SESSIONS);
-    proposer.propose(
-        new Command.Configure(List.of(new Command.Setting(Limit.SESSIONS, sessions))),
-        failure -> {});
   }
 
   /** If this proposal is lost, the next leader repeats it. */
-  private void putLimitsInForce() {
+  void putLimitsInForce() {
     List<Command.Setting> changed = new ArrayList<>();
     wantedLimits()
         .forEach(
             (limit, value) -> {
-              Command.Setting setting = new Command.Setting(limit, value);
-              boolean isKnown =
-                  CommandCodec.levelOf(new Command.Configure(List.of(setting)))
-                      <= context.machine().level();
-              if (isKnown && context.machine().capacity().limits().get(limit) != value) {
-                changed.add(setting);
+              if (context.machine().capacity().limits().get(limit) != value) {
+                changed.add(new Command.Setting(limit, value));
               }
             });
     if (!changed.isEmpty()) {

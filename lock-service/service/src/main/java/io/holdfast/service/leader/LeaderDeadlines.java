@@ -1,6 +1,5 @@
 package io.holdfast.service.leader;
 
-import io.holdfast.api.Feature;
 import io.holdfast.locks.OvertakingPolicy;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.HoldRef;
@@ -98,7 +97,7 @@ final class LeaderDeadlines {
       overtaking.takeDue(context.nowNanos()).forEach(this::overtake);
     }
     timers.waits().takeDue(timeoutsMax - timeoutsUnderWay).forEach(this::endWait);
-    endHolds(timers.holds(), Feature.RECORDED_TIMERS.isIn(context.machine().level()));
+    endHolds(timers.holds(), true);
     endHolds(timers.kept(), false);
     if (!paused) {
       recordTime();

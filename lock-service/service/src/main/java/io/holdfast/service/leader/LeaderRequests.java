@@ -5,9 +5,9 @@ import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.ReplyKind;
 import io.holdfast.api.Request;
+import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
 import io.holdfast.api.WaitEnd;
-import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.SessionQueries;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
@@ -22,7 +22,6 @@ import io.holdfast.raft.driver.ReadCallback;
 import io.holdfast.service.call.Call;
 import io.holdfast.service.call.CallSink;
 import io.holdfast.service.call.Commands;
-import io.holdfast.service.call.PeriodLevels;
 import io.holdfast.service.call.Queries;
 import io.holdfast.service.call.Refusals;
 import io.holdfast.service.call.Replies;
@@ -38,7 +37,8 @@ import java.util.function.Consumer;
 
 /**
  * The work of a leader: it serves requests through the log and through quorum rounds. It starts
- * when an entry of its own term is applied, and stops when it leads no more.
+ * when an entry of its own term is applied and the minimum feature level is in force, and stops
+ * when it leads no more.
  *
  * <p>A keep-alive is no log entry. It is acknowledged after a quorum round that began after it
  * arrived, and only if the session's expiry was not proposed meanwhile; a deposed leader that does
@@ -61,7 +61,6 @@ public final class LeaderRequests {
   private final LeaderDeadlines deadlines;
   private final LockTimes lockTimes;
   private final CommonSettings common;
-  private final FirstRelease firstRelease;
   private final PeriodGate periods;
   private final AcquiresInFlight acquires = new AcquiresInFlight();
 
@@ -77,7 +76,6 @@ public final class LeaderRequests {
     this.queries = queries;
     this.replies = replies;
     this.deferred = new DeferredAcquires(context);
-    this.firstRelease = new FirstRelease(context.machine());
     this.periods = new PeriodGate(context);
     this.lockTimes = new LockTimes(context.clock(), context.metrics());
     this.keepAlives =
@@ -106,15 +104,20 @@ public final class LeaderRequests {
   }
 
   /**
-   * Starts to lead: every live session gets its whole TTL from now on; timers run on.
+   * Proposes a higher feature level if one is due; also before {@link #lead}.
    *
    * @param levelOfAll the feature level that every member has announced
    */
-  public void lead(int levelOfAll) {
+  public void raiseLevel(int levelOfAll) {
+    common.activate(levelOfAll);
+  }
+
+  /** Starts to lead: every live session gets its whole TTL from now on; timers run on. */
+  public void lead() {
     rest();
     watchPageAfter(0);
     deadlines.lead();
-    common.lead(levelOfAll);
+    common.putLimitsInForce();
   }
 
   private void watchPageAfter(long session) {
@@ -138,7 +141,6 @@ public final class LeaderRequests {
     deferred.drainTo(acquire -> sink.notTaken(acquire.call(), ErrorCode.NO_LEADER));
     shares.rest();
     keepAlives.drainTo(keepAlive -> sink.notTaken(keepAlive.call(), ErrorCode.NO_LEADER));
-    common.rest();
   }
 
   /** Follows the events of the log while it leads. */
@@ -173,17 +175,10 @@ public final class LeaderRequests {
     return watchedUpTo != ALL_WATCHED ? 0 : Math.min(untilGathered, deadlines.untilNextWakeNanos());
   }
 
-  /**
-   * @param levelOfAll the feature level that every member has announced
-   */
-  public void measure(int levelOfAll) {
-    if (context.isReady()) {
-      common.activate(levelOfAll);
-    }
+  public void measure() {
     context.metrics().set(PeerGauge.SESSIONS_WATCHED, clock.size());
     context.metrics().set(PeerGauge.WAITS_WATCHED, deadlines.waitsWatched());
     context.metrics().set(PeerGauge.STALLED_MILLIS, clock.stalledNanos() / 1_000_000);
-    context.metrics().set(PeerGauge.STALLED_UNSCALED, clock.stalledNanos() / 1_000_000);
   }
 
   /** Serves a request that needs the leader. */
@@ -267,7 +262,7 @@ public final class LeaderRequests {
         return;
       }
     }
-    Reply.Failed refusal = PeriodLevels.concerns(call.request()) ? periods.refusal(call) : null;
+    Reply.Failed refusal = periods.refusal(call);
     if (refusal != null) {
       finish(call, refusal);
       return;
@@ -352,7 +347,7 @@ public final class LeaderRequests {
   private void open(Call call, Command opening) {
     propose(
         call,
-        context.machine().olderPeers().worded(opening),
+        opening,
         (id, result) -> {
           if (!(answerOf(result) instanceof CommandResult.SessionOpened opened)) {
             finish(call, replies.of(call.request(), 0, result));
@@ -377,27 +372,31 @@ public final class LeaderRequests {
     proposeNow(call, session);
   }
 
-  /**
-   * A follower may tell of a grant before this leader has applied it, if the leader's disk is slow.
-   * So a release of an unknown hold waits for a quorum round where its form depends on the hold.
-   */
   private void proposeNow(Call call, long session) {
-    LockStateMachine machine = context.machine();
-    Command meant = Commands.of(call, session, context);
-    if (machine.olderPeers().missesHoldOf(meant)) {
-      confirmed(call, () -> proposeNow(call, session, meant));
-    } else {
-      proposeNow(call, session, meant);
-    }
-  }
-
-  private void proposeNow(Call call, long session, Command meant) {
-    Optional<CommandResult> done = firstRelease.doneBefore(call, meant);
+    Command command = Commands.of(call, session, context);
+    Optional<CommandResult> done = forcedAtLevelZero(call, command);
     if (done.isPresent()) {
       finish(call, replies.of(call.request(), session, done.get()));
       return;
     }
-    admit(call, meant, () -> proposeAdmitted(call, session, meant));
+    admit(call, command, () -> proposeAdmitted(call, session, command));
+  }
+
+  /**
+   * At feature level 0 a forced release was remembered under its request id alone. The log would
+   * not recognise its retry, and would revoke a new holder.
+   */
+  private Optional<CommandResult> forcedAtLevelZero(Call call, Command command) {
+    if (command instanceof Command.ForceRelease force
+        && call.request().requestId() instanceof RequestId.Key id) {
+      return context
+          .machine()
+          .olderPeers()
+          .forcedBefore(id.key())
+          .filter(answer -> answer.lock().equals(force.lock()))
+          .map(CommandResult.Repeated::new);
+    }
+    return Optional.empty();
   }
 
   /**
@@ -416,10 +415,10 @@ public final class LeaderRequests {
     }
   }
 
-  private void proposeAdmitted(Call call, long session, Command meant) {
+  private void proposeAdmitted(Call call, long session, Command command) {
     propose(
         call,
-        firstRelease.worded(call, meant),
+        command,
         (id, result) -> {
           if (answerOf(result) instanceof CommandResult.SessionOpened opened
               && isExpiring(opened.session())) {
@@ -429,7 +428,7 @@ public final class LeaderRequests {
           periods.applied(result);
           Reply reply = replies.of(call.request(), session, result);
           if (reply instanceof Reply.Failed failed && failed.error() == ErrorCode.DEADLOCK) {
-            reply = failed.withCycleWait(context.machine().locks().cycleWaitMillis(meant));
+            reply = failed.withCycleWait(context.machine().locks().cycleWaitMillis(command));
           }
           RequestRef acquire = Commands.acquireOf(call.request());
           if (acquire != null && isInVain(result, reply)) {
@@ -492,7 +491,6 @@ public final class LeaderRequests {
     call.setMayHaveEffect(true);
     long proposedNanos = context.nowNanos();
     call.proposed(proposedNanos);
-    firstRelease.proposed(command);
     acquires.proposed(command);
     context.noteNodeAsked();
     context
@@ -502,7 +500,6 @@ public final class LeaderRequests {
             new ProposalCallback<>() {
               @Override
               public void applied(EntryId id, CommandResult result) {
-                firstRelease.settled(command);
                 acquires.settled(command);
                 context.metrics().record(PeerTimer.COMMIT, context.nowNanos() - proposedNanos);
                 if (call.request().traceparent() != null) {
@@ -513,7 +510,6 @@ public final class LeaderRequests {
 
               @Override
               public void failed(ProposalFailure why) {
-                firstRelease.settled(command);
                 acquires.settled(command);
                 LeaderRequests.this.failed(call, why);
               }

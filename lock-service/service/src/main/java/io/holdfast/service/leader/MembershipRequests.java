@@ -1,10 +1,8 @@
 package io.holdfast.service.leader;
 
 import io.holdfast.api.ErrorCode;
-import io.holdfast.api.Feature;
 import io.holdfast.api.MemberRole;
 import io.holdfast.api.MemberRow;
-import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.raft.Configuration;
@@ -108,9 +106,7 @@ final class MembershipRequests {
 
   /** Followers answer a moved leader at its new address, so the leader leaves that to another. */
   private void move(Call call, Member to) {
-    if (!Feature.MEMBER_MOVES.isIn(context.machine().level())) {
-      finish(call, Op.MOVE_MEMBER.notInForce());
-    } else if (context.founding() == 0) { // and so its members send no introductions
+    if (context.founding() == 0) { // and so its members send no introductions
       finish(call, refusal(null, "the upgrade is complete once every member responds; retry then"));
     } else if (MemberChecks.cutsOff(context, call.request())) {
       handOver(call, mostUpToDate(), () -> offerAgain(call));

@@ -1,7 +1,6 @@
 package io.holdfast.service.leader;
 
 import io.holdfast.api.ErrorCode;
-import io.holdfast.api.Feature;
 import io.holdfast.api.PeriodRequest;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Skip;
@@ -11,8 +10,6 @@ import io.holdfast.locks.command.LockEvent.RequestRef;
 import io.holdfast.locks.command.LockName;
 import io.holdfast.service.call.Call;
 import io.holdfast.service.call.Commands;
-import io.holdfast.service.call.PeriodLevels;
-import io.holdfast.service.call.Refusals;
 import io.holdfast.service.context.PeerContext;
 import io.holdfast.service.metrics.PeerCounter;
 import java.time.Instant;
@@ -31,17 +28,13 @@ final class PeriodGate {
 
   /** Why the request is refused, or null if it may be proposed. */
   Reply.@Nullable Failed refusal(Call call) {
-    Feature needed = PeriodLevels.neededBy(call.request());
-    if (!needed.isIn(context.machine().level())) {
-      boolean isBeingEnabled = needed.isIn(context.node().status().featureLevel());
-      return isBeingEnabled
-          ? Refusals.notTaken(ErrorCode.NO_LEADER)
-          : PeriodLevels.notInForce(call.request());
-    }
     PeriodRequest period = call.request().period();
+    if (period == null) {
+      return null;
+    }
     long now = context.wallMillis();
     long tolerance = context.settings().periods().aheadMillisMax();
-    if (period == null || period.periodMillis() - now <= tolerance || hasRun(call)) {
+    if (period.periodMillis() - now <= tolerance || hasRun(call)) {
       return null;
     }
     context.metrics().add(PeerCounter.PERIODS_AHEAD);

@@ -1,6 +1,5 @@
 package io.holdfast.service.leader;
 
-import io.holdfast.api.Feature;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.HoldRef;
 import io.holdfast.locks.command.LockEvent;
@@ -182,7 +181,7 @@ public final class Timers {
   }
 
   long untilRecordNanos() {
-    if (proposed || !Feature.RECORDED_TIMERS.isIn(context.machine().level())) {
+    if (proposed) {
       return Long.MAX_VALUE;
     }
     long oldest = Math.max(waits.oldestNanos(), Math.max(holds.oldestNanos(), kept.oldestNanos()));

@@ -30,7 +30,6 @@ public enum PeerGauge {
   TERMS_REFUSED(
       "terms.refused", "Messages from other peers refused because their term is implausibly high"),
   DEGRADED("degraded", "1 when this peer has stopped participating and must be restarted"),
-  STALLED_UNSCALED("stalled.millis", "Deprecated: holdfast_peer_stalled_seconds in milliseconds"),
   CONTENDED_HOLD_MILLIS(
       "contended.hold.seconds",
       "Age of the oldest hold that has waiters, except leaders and periods (a lower bound)"),

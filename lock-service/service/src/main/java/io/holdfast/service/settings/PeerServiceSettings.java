@@ -16,8 +16,6 @@ import java.util.concurrent.TimeUnit;
  * @param sharePercent part of the sessions, the locks, the places in a queue and the watches that
  *     one client may have
  * @param traces learns how traced requests were served
- * @param ownerAsWaiter whether this peer, as leader, takes the owner of an acquire for a missing
- *     waiter in the deadlock search
  * @param periods the wall clock, and how far periods may lie ahead of it
  * @param failsFast whether a peer that is cut off refuses at once and sends its clients away
  */
@@ -31,7 +29,6 @@ public record PeerServiceSettings(
     Authority authority,
     int sharePercent,
     Traces traces,
-    boolean ownerAsWaiter,
     PeriodSettings periods,
     boolean failsFast) {
   public static final PeerServiceSettings DEFAULT =
@@ -45,54 +42,12 @@ public record PeerServiceSettings(
           Authority.ANYBODY,
           100,
           Traces.NONE,
-          false,
           PeriodSettings.NO_CLOCK,
           true);
 
   public PeerServiceSettings {
     limits = Collections.unmodifiableMap(new TreeMap<>(limits));
     limits.forEach(Command.Setting::new);
-  }
-
-  /** Settings in which only a waiter takes part in the deadlock search. */
-  public PeerServiceSettings(
-      Times times,
-      Batching batching,
-      Bounds bounds,
-      Window window,
-      Told told,
-      Map<Limit, Long> limits,
-      Authority authority,
-      int sharePercent,
-      Traces traces) {
-    this(times, batching, bounds, window, told, limits, authority, sharePercent, traces, false);
-  }
-
-  /** Settings of a peer without a wall clock. */
-  public PeerServiceSettings(
-      Times times,
-      Batching batching,
-      Bounds bounds,
-      Window window,
-      Told told,
-      Map<Limit, Long> limits,
-      Authority authority,
-      int sharePercent,
-      Traces traces,
-      boolean ownerAsWaiter) {
-    this(
-        times,
-        batching,
-        bounds,
-        window,
-        told,
-        limits,
-        authority,
-        sharePercent,
-        traces,
-        ownerAsWaiter,
-        PeriodSettings.NO_CLOCK,
-        true);
   }
 
   /**
@@ -280,7 +235,6 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter,
         periods,
         failsFast);
   }
@@ -296,7 +250,6 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter,
         periods,
         failsFast);
   }
@@ -312,7 +265,6 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter,
         periods,
         failsFast);
   }
@@ -328,7 +280,6 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter,
         periods,
         failsFast);
   }
@@ -344,7 +295,6 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter,
         periods,
         failsFast);
   }
@@ -360,25 +310,13 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter,
         periods,
         failsFast);
   }
 
   public PeerServiceSettings withAuthority(Authority value, int percent) {
     return new PeerServiceSettings(
-        times,
-        batching,
-        bounds,
-        window,
-        told,
-        limits,
-        value,
-        percent,
-        traces,
-        ownerAsWaiter,
-        periods,
-        failsFast);
+        times, batching, bounds, window, told, limits, value, percent, traces, periods, failsFast);
   }
 
   public PeerServiceSettings withTraces(Traces value) {
@@ -391,23 +329,6 @@ public record PeerServiceSettings(
         limits,
         authority,
         sharePercent,
-        value,
-        ownerAsWaiter,
-        periods,
-        failsFast);
-  }
-
-  public PeerServiceSettings withOwnerAsWaiter(boolean value) {
-    return new PeerServiceSettings(
-        times,
-        batching,
-        bounds,
-        window,
-        told,
-        limits,
-        authority,
-        sharePercent,
-        traces,
         value,
         periods,
         failsFast);
@@ -424,7 +345,6 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter,
         value,
         failsFast);
   }
@@ -440,7 +360,6 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter,
         periods,
         value);
   }

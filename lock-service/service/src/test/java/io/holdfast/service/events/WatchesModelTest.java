@@ -213,7 +213,7 @@ class WatchesModelTest {
         watches.closed(channel);
       } else if (random.nextInt(10) == 0) {
         long index = context.appliedIndex() + 2;
-        context.setRestored(index);
+        context.setApplied(index);
         watches.restartAfter(index);
         watchers().forEach(watcher -> watcher.mustBeReset |= watcher.ask.from() <= index);
       }

@@ -1,12 +1,9 @@
 package io.holdfast.service.forward;
 
-import static io.holdfast.service.HoldsOfClientsTest.hold;
-import static io.holdfast.service.ServiceCluster.acquire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.ProtocolCodec;
-import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
 import io.holdfast.raft.PeerId;
@@ -15,54 +12,10 @@ import io.holdfast.service.ServicePeer;
 import io.holdfast.service.call.Refusals;
 import io.holdfast.service.metrics.PeerCounter;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which frames a leader takes, and which refusals make a follower send a request again. */
+/** Which frames a leader takes. */
 class ForwarderTest {
-  @ParameterizedTest
-  @CsvSource({
-    "UNKNOWN_FIELD, cron, true",
-    "UNKNOWN_FIELD, waiter, true",
-    "INVALID_REQUEST, at, true",
-    "INVALID_REQUEST, cron, false",
-    "OUTCOME_UNKNOWN, at, false"
-  })
-  void onlyWhatAnOlderLeaderSaysToAnUnknownFieldIsAReason(
-      ErrorCode error, String field, boolean isReason) {
-    Reply refusal = Reply.Failed.of(error, field, null, "refused");
-
-    assertThat(Forwarder.mayRefuseAField(refusal)).isEqualTo(isReason);
-  }
-
-  @Test
-  void whatAnOlderPeerCouldNotReadIsRefusedByName() {
-    ServiceCluster cluster =
-        new ServiceCluster(1, settings -> settings.withFeatureLevel(0), UnaryOperator.identity());
-    ServiceCluster.Client client = cluster.client(cluster.follower());
-    long session = client.openSession("a", 60_000);
-    Reply.Failed refused = client.call(Reply.Failed.class, hold(session, 1, "x", 5_000));
-    assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
-    assertThat(refused.field()).isEqualTo("holdMillis");
-    assertThat(refused.message()).contains("older version");
-    assertThat(Forwarder.mayRefuseAField(refused)).isFalse();
-  }
-
-  @Test
-  void aReusedIdIsNoReasonForALaggingPeerToResendARequestWithoutItsWaiter() {
-    ServiceCluster cluster = new ServiceCluster(1);
-    ServiceCluster.Client client = cluster.client(cluster.follower());
-    long session = client.openSession("a", 60_000);
-    client.call(Reply.Granted.class, acquire(session, 1, "x", 0));
-
-    Reply.Failed refused = client.call(Reply.Failed.class, acquire(session, 1, "y", 0));
-
-    assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
-    assertThat(Forwarder.mayRefuseAField(refused)).isFalse();
-  }
-
   @Test
   void aForwardedRequestThatNeedsNoLeaderIsRefusedAndTheLeaderGoesOn() {
     ServiceCluster cluster = new ServiceCluster(30);

@@ -7,11 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.LeaderHint;
-import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.raft.PeerId;
-import io.holdfast.raft.driver.RaftNodeSettings;
 import io.holdfast.raft.message.Message.AppendEntries;
 import io.holdfast.service.ServiceCluster;
 import io.holdfast.service.ServicePeer;
@@ -144,30 +142,13 @@ class MembersTest {
         .isEqualTo(new LeaderHint(leader.id().toString(), "new:7070"));
   }
 
-  /** An older member could not answer a peer whose move it has missed. */
-  @Test
-  void noMemberMovesWhileOneRunsAnOlderVersion() {
-    ServiceCluster cluster = new ServiceCluster(1);
-    ServicePeer older = cluster.peers().get(2);
-    older.crash();
-    older.configure(
-        RaftNodeSettings.defaults(older.id(), older.initialConfiguration()).withFeatureLevel(5));
-    older.start();
-    cluster.world.runMillis(2_000);
-    Reply reply =
-        cluster.client(cluster.settledLeader()).call(new Request.MoveMember("2", "new:1", "new:2"));
-    assertThat(reply).isEqualTo(Op.MOVE_MEMBER.notInForce());
-  }
-
   /** Without an identity, a moved member could not introduce itself to one that missed the move. */
   @Test
   void noMemberMovesInAClusterWithoutAnIdentity() {
-    ServiceCluster cluster = upgradedButNotYetIdentified();
-    ServicePeer former = cluster.leader();
-    ServicePeer stopped = cluster.follower();
+    ServiceCluster cluster = new ServiceCluster(1);
+    cluster.restartFrom(List.of());
+    ServicePeer stopped = cluster.peers().get(2);
     stopped.crash();
-    former.crash();
-    former.start();
     ServiceCluster.Client client = cluster.client(cluster.settledLeader());
     Request move = new Request.MoveMember(stopped.id().toString(), "new:1", "new:2");
     assertRefused(client, move, ErrorCode.MEMBERSHIP_REFUSED, "once every member responds");
@@ -175,28 +156,6 @@ class MembersTest {
     stopped.start();
     cluster.world.runMillis(2_000);
     client.call(Reply.MemberList.class, move);
-  }
-
-  /** The level and the identity follow an upgrade in either order; this finds the level first. */
-  private static ServiceCluster upgradedButNotYetIdentified() {
-    for (int seed = 1; seed <= 20; seed++) {
-      ServiceCluster cluster = new ServiceCluster(seed);
-      for (ServicePeer peer : cluster.peers()) {
-        peer.crash();
-        peer.foundByFormerProgram();
-        peer.start();
-      }
-      for (int millis = 0; millis < 1_000; millis++) {
-        for (ServicePeer peer : cluster.peers()) {
-          if (peer.machine().level() >= 6 && peer.core().configuration().founding() == 0) {
-            return cluster;
-          }
-          peer.node().execute(() -> {}); // An idle leader acts only at its heartbeats.
-        }
-        cluster.world.runMillis(1);
-      }
-    }
-    throw new AssertionError("the identity came first with every seed");
   }
 
   /** An operator who is told of success shuts the peer down, which an election may still need. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
-import io.holdfast.api.Feature;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
@@ -168,7 +167,6 @@ class StateSharesTest {
   /** The second request comes by another peer and from another address than its session. */
   @Test
   void withoutCredentialsTheAddressThatOpenedASessionAnswersForIt() {
-    cluster.world.runUntil(() -> leader.machine().level() == Feature.ADDRESSES.level(), 10_000);
     ServiceCluster.Client greedy = cluster.client(cluster.follower());
     greedy.address = "10.0.0.7";
     long greedySession = open(greedy, "b");

@@ -19,8 +19,6 @@ import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kept locks, longest holds and bounded waits end on time, whichever peers lead meanwhile. */
 class TimersTest {
@@ -97,21 +95,9 @@ class TimersTest {
     assertThat(cluster.settledLeader()).isSameAs(to);
   }
 
-  @ParameterizedTest(name = "feature level {0}")
-  @ValueSource(ints = {3, 4})
-  void changesOfLeaderAddNothing(int level) {
-    ServiceCluster cluster =
-        new ServiceCluster(
-            1, settings -> settings.withFeatureLevel(level), UnaryOperator.identity());
-    assertThat(
-            cluster.world.runUntil(
-                () ->
-                    cluster
-                        .findLeader()
-                        .filter(peer -> peer.machine().level() == level)
-                        .isPresent(),
-                10_000))
-        .isTrue();
+  @Test
+  void changesOfLeaderAddNothing() {
+    ServiceCluster cluster = new ServiceCluster(1);
     Map<String, Long> ended =
         run(
             cluster,
@@ -121,7 +107,7 @@ class TimersTest {
               }
             });
     assertLateAtMost(ended, 500);
-    assertThat(cluster.leader().machine().timers().timeRecordedAt() > 0).isEqualTo(level == 4);
+    assertThat(cluster.leader().machine().timers().timeRecordedAt()).isPositive();
   }
 
   @Test

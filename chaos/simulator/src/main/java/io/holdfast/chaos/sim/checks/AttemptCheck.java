@@ -6,8 +6,8 @@ import io.holdfast.api.RunOutcome;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
-import io.holdfast.chaos.sim.plan.ClientRelease;
 import io.holdfast.chaos.sim.plan.Fleet;
+import io.holdfast.chaos.sim.plan.JobCaller;
 import io.holdfast.client.Lease;
 import io.holdfast.client.PeriodResult;
 import io.holdfast.locks.LockStateMachine;
@@ -56,18 +56,18 @@ public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
   }
 
   Fleet.Job optionsOf(Stake stake) {
-    return Objects.requireNonNull(optionsByOwner.get(stake.asked.name()));
+    return Objects.requireNonNull(optionsByOwner.get(stake.asked.owner()));
   }
 
-  ClientRelease releaseOf(Ledger.Asked asked) {
-    return periods.startOf(asked).host.release();
+  JobCaller callerOf(Ledger.Asked asked) {
+    return periods.startOf(asked).host.caller();
   }
 
   @Override
   public void began(Stake stake, Ledger.Entry entry) {
     if (stake.isHold()) {
       running.add(stake);
-      world.coverage().mark("jobs: grant to a client of release " + releaseOf(stake.asked));
+      world.coverage().mark("jobs: grant to a caller of kind " + callerOf(stake.asked));
     }
   }
 
@@ -78,8 +78,8 @@ public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
         .ifPresent(
             it ->
                 requireOptions(
-                    Objects.requireNonNull(optionsByOwner.get(it.name())),
-                    releaseOf(it),
+                    Objects.requireNonNull(optionsByOwner.get(it.owner())),
+                    callerOf(it),
                     Objects.requireNonNull(it.period())));
     List<Stake> ended = running.stream().filter(it -> it.end != null || it.isKept()).toList();
     running.removeAll(ended);
@@ -128,15 +128,15 @@ public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
-  private void requireOptions(Fleet.Job job, ClientRelease release, PeriodClaim claim) {
+  private void requireOptions(Fleet.Job job, JobCaller caller, PeriodClaim claim) {
     PeriodClaim.Terms terms = claim.terms();
     if (claim.maxAttempts() != job.maxAttempts()
         || (terms == null ? 0 : terms.retryDelayMillis()) != job.retryDelayMillis()
-        || (terms != null && terms.confirmsStart()) != release.confirms(true)
-        || (terms != null && terms.confirmsEveryStart()) != release.confirms(false)) {
+        || (terms != null && terms.confirmsStart()) != caller.confirms(true)
+        || (terms != null && terms.confirmsEveryStart()) != caller.confirms(false)) {
       world.violate(
           "job-run",
-          "a host of release %s asks for %s, but the log has %s".formatted(release, job, claim));
+          "a caller of kind %s asks for %s, but the log has %s".formatted(caller, job, claim));
     }
   }
 

@@ -170,7 +170,7 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
 
   /** An unused hold may stay in the cache until a request waits for it or its idle time is over. */
   boolean isUnwanted(Stake stake) {
-    Use last = lastUses.get(List.of(stake.asked.name(), stake.lock.value()));
+    Use last = lastUses.get(List.of(stake.asked.owner(), stake.lock.value()));
     if (last == null) {
       return false;
     }

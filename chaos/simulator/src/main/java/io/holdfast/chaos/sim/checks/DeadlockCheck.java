@@ -1,6 +1,5 @@
 package io.holdfast.chaos.sim.checks;
 
-import io.holdfast.api.Feature;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.Ledger.Asked;
 import io.holdfast.chaos.sim.cluster.Ledger.Entry;
@@ -24,8 +23,7 @@ final class DeadlockCheck implements Ledger.Listener {
   private final Ledger ledger;
 
   /**
-   * Waits that were queued at a feature level whose search misses some cycles, or whose thread was
-   * then granted another wait, in a race between a multi-lock and its overtakers.
+   * Waits whose thread was granted another wait, in a race between a multi-lock and its overtakers.
    */
   private final Set<Stake> unsearched = new HashSet<>();
 
@@ -39,11 +37,7 @@ final class DeadlockCheck implements Ledger.Listener {
   @Override
   public void began(Stake stake, Entry entry) {
     changed = true;
-    if (blocks(stake) && !Feature.TRANSPARENT_TRIES.isIn(ledger.level())) {
-      unsearched.add(stake);
-    }
     if (stake.isHold()
-        && Feature.OVERTAKING.isIn(ledger.level())
         && (stake.asked.isMultiLock() || entry.command() instanceof Command.Overtake)) {
       ledger.open().stream()
           .filter(it -> blocks(it) && isSameThread(it.asked, stake.asked))
@@ -92,7 +86,7 @@ final class DeadlockCheck implements Ledger.Listener {
   }
 
   private boolean canBeOvertaken(Stake wait) {
-    return blocks(wait) && wait.asked.isMultiLock() && Feature.OVERTAKING.isIn(ledger.level());
+    return blocks(wait) && wait.asked.isMultiLock();
   }
 
   private void checkNoCycle(Entry entry) {
@@ -105,7 +99,7 @@ final class DeadlockCheck implements Ledger.Listener {
     stuck.removeAll(unsearched);
     keepStuck(stuck);
     if (stuck.isEmpty()) {
-      world.coverage().exempt("deadlock: cycle queued at a former level, or closed by a grant");
+      world.coverage().exempt("deadlock: cycle closed by a grant");
     } else {
       world.violate("deadlock", "after " + entry.command() + ", a cycle is queued: " + stuck);
     }

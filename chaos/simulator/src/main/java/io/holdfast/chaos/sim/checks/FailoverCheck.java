@@ -201,7 +201,7 @@ public final class FailoverCheck implements Ledger.Listener {
 
   @Override
   public void began(Ledger.Stake stake, Ledger.Entry entry) {
-    String owner = stake.asked.name();
+    String owner = stake.asked.owner();
     Due logged = waits.remove(owner);
     if (logged != null) {
       logged.met();

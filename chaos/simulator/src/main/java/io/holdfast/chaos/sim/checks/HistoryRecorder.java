@@ -128,7 +128,7 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
   }
 
   boolean isUnwanted(Ledger.Stake stake) {
-    Attempt attempt = byOwner.get(stake.asked.name());
+    Attempt attempt = byOwner.get(stake.asked.owner());
     return attempt != null && attempt.unwanted;
   }
 
@@ -378,8 +378,7 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
   }
 
   private void granted(LockName lock, Holder holder, long index) {
-    // While the feature level is 0 the log adds the request id to an owner.
-    Attempt attempt = byOwner.get(holder.owner().replaceFirst(" #.*", ""));
+    Attempt attempt = byOwner.get(holder.owner());
     if (attempt == null) {
       world.violate(
           "history", "the log grants " + lock + " to an unknown owner, " + holder.owner());
@@ -443,8 +442,7 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
   }
 
   private void freed(LockName lock, Holder holder, long index, boolean byRelease) {
-    // While the feature level is 0 the log adds the request id to an owner.
-    Attempt attempt = byOwner.get(holder.owner().replaceFirst(" #.*", ""));
+    Attempt attempt = byOwner.get(holder.owner());
     if (attempt == null) {
       return;
     }

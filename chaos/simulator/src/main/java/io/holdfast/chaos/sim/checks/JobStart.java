@@ -37,7 +37,7 @@ public final class JobStart {
   /** Whether its wait also covers an absent service. */
   boolean standsBy;
 
-  /** Whether a leader may refuse it, for its feature level or by its clock. */
+  /** Whether a leader may refuse it by its clock. */
   boolean refusable;
 
   /** Its grants in the log, by token, as they began. */

@@ -91,12 +91,12 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   }
 
   boolean isUnwanted(Stake stake) {
-    Claim claim = claims.get(stake.asked.name());
+    Claim claim = claims.get(stake.asked.owner());
     return claim != null && claim.wantedUntilNanos <= world.now();
   }
 
   public Optional<Claim> claimOf(Stake stake) {
-    return Optional.ofNullable(claims.get(stake.asked.name()));
+    return Optional.ofNullable(claims.get(stake.asked.owner()));
   }
 
   @Override
@@ -117,7 +117,7 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
       if (other != stake
           && other.lock.equals(stake.lock)
           && other.session.equals(stake.session)
-          && other.asked.name().equals(claim.owner)) {
+          && other.asked.owner().equals(claim.owner)) {
         if (isReplaced(claim, other)) {
           world.coverage().exempt("retry: second grant while the first is given back");
         } else {
@@ -146,7 +146,7 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   }
 
   private void attempted(String owner, ClientNetwork.Exchange attempt) {
-    Claim claim = claims.get(Ledger.Asked.nameOf(owner));
+    Claim claim = claims.get(owner);
     if (claim != null) {
       claim.lastAttempt = attempt;
     }
@@ -194,7 +194,7 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
     world.note(claim.host.name(), () -> claim.owner + " got " + lease);
     claim.leases.add(lease);
     Stake hold = ledger.hold(lease.lock(), lease.token()).orElse(null);
-    if (hold == null || !hold.asked.name().equals(claim.owner)) {
+    if (hold == null || !hold.asked.owner().equals(claim.owner)) {
       world.violate("history", claim + " has " + lease + ", which the log did not grant to it");
       return;
     }

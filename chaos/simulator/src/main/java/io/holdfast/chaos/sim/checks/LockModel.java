@@ -1,7 +1,6 @@
 package io.holdfast.chaos.sim.checks;
 
 import io.holdfast.api.AcquireMode;
-import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
@@ -143,9 +142,6 @@ final class LockModel {
   /** All waits, oldest first. */
   final List<Ask> waits = new ArrayList<>();
 
-  /** The feature level in force. */
-  int level;
-
   private final Map<String, Lock> locks = new TreeMap<>();
 
   LockModel(List<String> names) {
@@ -172,7 +168,7 @@ final class LockModel {
 
   /** In a queue that both are in. */
   private boolean mustPrecede(Ask ahead, Ask other) {
-    boolean canBeOvertaken = ahead.names().size() > 1 && Feature.OVERTAKING.isIn(level);
+    boolean canBeOvertaken = ahead.names().size() > 1;
     return ahead.index() < other.index() && !canBeOvertaken;
   }
 

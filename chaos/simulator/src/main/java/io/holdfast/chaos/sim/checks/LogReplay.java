@@ -65,6 +65,7 @@ final class LogReplay implements ProtocolModel.Choices {
   private @Nullable CommandResult result;
   private long sessionsEnded;
   private boolean wasFull;
+  private int level;
 
   LogReplay(SimWorld world, Cluster cluster, ClockBounds clocks, List<String> locks) {
     this.world = world;
@@ -114,10 +115,10 @@ final class LogReplay implements ProtocolModel.Choices {
     machine = after;
     result = entry.result();
     model.index = entry.index();
-    if (model.locks.level != after.level() && !model.sessions.isEmpty()) {
-      world.coverage().mark("protocol: upgrade from level " + model.locks.level);
+    if (level != after.level() && !model.sessions.isEmpty()) {
+      world.coverage().mark("protocol: upgrade from level " + level);
     }
-    model.locks.level = after.level();
+    level = after.level();
     Outcome outcome = run(entry);
     model.handOver();
     model.locks.all().forEach(lock -> compare(lock, entry));

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.sim.checks;
 
-import io.holdfast.api.Feature;
 import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Skip;
 import io.holdfast.chaos.sim.checks.PeriodModel.Refusal;
@@ -10,7 +9,6 @@ import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger.Asked;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
-import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.chaos.sim.plan.Jobs;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.InvalidRequestException;
@@ -84,7 +82,7 @@ public final class PeriodCheck {
   }
 
   JobStart startOf(Asked asked) {
-    return Objects.requireNonNull(byOwner.get(asked.name()), asked.name());
+    return Objects.requireNonNull(byOwner.get(asked.owner()), asked.owner());
   }
 
   /**
@@ -98,17 +96,11 @@ public final class PeriodCheck {
         new JobStart("start-" + byOwner.size(), host, lock, periodMillis, waitMillis, world.now());
     start.standsBy = standsBy;
     start.refusable =
-        periodMillis > cluster.wallClocks().earliestMillis() + cluster.aheadMillisMax()
-            || !Feature.PERIODS.isIn(cluster.ledger().level())
-            || cluster.peers().stream().anyMatch(PeriodCheck::leadsWithoutPeriods);
+        periodMillis > cluster.wallClocks().earliestMillis() + cluster.aheadMillisMax();
     byOwner.put(start.owner, start);
     unanswered.add(start);
     world.note(host.name(), () -> "asks as " + start);
     return start;
-  }
-
-  private static boolean leadsWithoutPeriods(ServicePeer peer) {
-    return peer.isReadyLeader() && !Feature.PERIODS.isIn(peer.machine().level());
   }
 
   /** The work begins. */
@@ -186,9 +178,10 @@ public final class PeriodCheck {
   /** The acquire fails or is cancelled, and no work has begun. */
   public void failed(JobStart start, Throwable failure) {
     start.answered = true;
-    if (failure instanceof InvalidRequestException invalid && start.refusable) {
-      boolean ahead = invalid.field().orElse("").equals("period") && invalid.value().isPresent();
-      world.coverage().mark("period: refused " + (ahead ? "as ahead" : "below its feature level"));
+    if (failure instanceof InvalidRequestException invalid
+        && start.refusable
+        && invalid.field().orElse("").equals("period")) {
+      world.coverage().mark("period: refused as ahead");
     } else if (failure instanceof InvalidRequestException
         || !(failure instanceof HoldfastException || failure instanceof CancellationException)) {
       world.violate(CHECK, start + " fails without a cause: " + failure);
@@ -277,7 +270,7 @@ public final class PeriodCheck {
   }
 
   boolean isUnwanted(Stake stake) {
-    JobStart start = byOwner.get(stake.asked.name());
+    JobStart start = byOwner.get(stake.asked.owner());
     return start != null && start.answered && (start.hold != stake || start.reported != null);
   }
 

@@ -45,8 +45,6 @@ final class PeriodLog implements Ledger.Listener {
   private final List<Stake> ended = new ArrayList<>();
 
   private final List<Stake> began = new ArrayList<>();
-  private int level;
-  private int upgradedFrom;
 
   PeriodLog(SimWorld world, Cluster cluster, LostRuns losses, Function<Asked, JobStart> starts) {
     this.world = world;
@@ -124,8 +122,6 @@ final class PeriodLog implements Ledger.Listener {
     ended.forEach(wait -> endWait(wait, entry));
     ended.clear();
     began.clear();
-    upgradedFrom = state.level() == level ? upgradedFrom : level;
-    level = state.level();
     if (entry.command() instanceof Command.Start start) {
       confirm(start, entry);
     } else if (entry.result() instanceof CommandResult.Skipped) {
@@ -259,7 +255,6 @@ final class PeriodLog implements Ledger.Listener {
       Try begun = model.begin(claim.periodMillis(), stake.token);
       start.grants.put(stake.token, begun);
       world.note("log", () -> stake.index + " grants " + begun + " to " + start);
-      world.coverage().mark("period: granted after level " + upgradedFrom);
       if (begun.number() > 1) {
         world.coverage().mark("period: further attempt");
       }

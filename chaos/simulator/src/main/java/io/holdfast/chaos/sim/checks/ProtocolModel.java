@@ -7,7 +7,6 @@ import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event.Revocation;
 import io.holdfast.api.Event.Revoked;
-import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.Reply;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What requests do and which responses they may get, by the rules of {@code docs/http-api.md} and
  * {@code docs/stream-protocol.md}. It is given the requests in the order of the log, and leaves out
- * cached holds and feature level 0.
+ * cached holds.
  */
 final class ProtocolModel {
   /** The choices that the protocol leaves to the service, as it made them in the current entry. */
@@ -340,8 +339,7 @@ final class ProtocolModel {
       Grant grant = hold.grant();
       session(ask.session())
           .lose(
-              new Revoked(ask.session(), grant.lock(), ask.owner(), grant.token(), index, reason),
-              retains());
+              new Revoked(ask.session(), grant.lock(), ask.owner(), grant.token(), index, reason));
     }
   }
 
@@ -418,10 +416,6 @@ final class ProtocolModel {
   }
 
   private void remember(Request request, Reply reply, boolean withdrawn) {
-    session(request.session()).remember(new Stored(request, reply, withdrawn), limits, retains());
-  }
-
-  private boolean retains() {
-    return Feature.RETENTION.isIn(locks.level);
+    session(request.session()).remember(new Stored(request, reply, withdrawn), limits);
   }
 }

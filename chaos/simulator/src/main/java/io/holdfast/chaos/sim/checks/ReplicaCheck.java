@@ -1,5 +1,7 @@
 package io.holdfast.chaos.sim.checks;
 
+import io.holdfast.api.Limits;
+import io.holdfast.chaos.sim.cluster.OldStore;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.locks.command.CommandResult;
 import io.holdfast.raft.Configuration;
@@ -35,6 +37,9 @@ public final class ReplicaCheck implements ServicePeer.Listener {
   public void applied(
       ServicePeer peer, EntryId id, CommandResult result, byte @Nullable [] command) {
     long index = id.index();
+    if (command != null) {
+      checkMinimumLevel(peer, id);
+    }
     CommandResult known = results.putIfAbsent(index, result);
     if (known == null) {
       if (command != null) {
@@ -89,11 +94,17 @@ public final class ReplicaCheck implements ServicePeer.Listener {
     }
   }
 
+  /** Only an old store's commands run below the minimum level. */
+  private void checkMinimumLevel(ServicePeer peer, EntryId id) {
+    if (id.term() > OldStore.TERM && peer.machine().level() < Limits.FEATURE_LEVEL_MIN) {
+      world.violate("versions", id + " is applied at feature level " + peer.machine().level());
+    }
+  }
+
   /** What only a newer program can read waits until every member runs it. */
   private void checkLevel(ServicePeer peer) {
     Configuration members = peer.core().configuration();
-    int level = peer.featureLevel();
-    boolean isNewer = peer.machine().level() > level || (level == 0 && members.founding() != 0);
+    boolean isNewer = peer.machine().level() > peer.featureLevel();
     if (isNewer && members.members().containsKey(peer.id())) {
       world.violate("versions", peer.id() + " is sent data that its version cannot read");
     }

@@ -15,9 +15,9 @@ import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.DirectClient;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
-import io.holdfast.chaos.sim.plan.ClientRelease;
 import io.holdfast.chaos.sim.plan.Fleet;
 import io.holdfast.chaos.sim.plan.JobCalendar;
+import io.holdfast.chaos.sim.plan.JobCaller;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
 import io.holdfast.locks.view.LockView;
@@ -94,7 +94,7 @@ public final class ReportCheck implements Ledger.Listener {
         .ledger()
         .hold(release.lock().value(), release.token().value())
         .filter(hold -> hold.asked.period() != null)
-        .filter(hold -> attempts.releaseOf(hold.asked) != ClientRelease.LEVEL_8)
+        .filter(hold -> attempts.callerOf(hold.asked) != JobCaller.PLAIN)
         .isPresent();
   }
 

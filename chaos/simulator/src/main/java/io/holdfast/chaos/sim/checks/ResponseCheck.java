@@ -316,9 +316,7 @@ public final class ResponseCheck implements Ledger.Listener {
           ? "share of a principal"
           : null;
     }
-    return request instanceof Request.Resize && refusal.equals(request.op().notInForce())
-        ? "resize at a former level"
-        : null;
+    return null;
   }
 
   private void judge(InFlight attempt, Event event) {

@@ -1,7 +1,6 @@
 package io.holdfast.chaos.sim.checks;
 
 import io.holdfast.api.ErrorCode;
-import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.chaos.sim.cluster.ClientHost;
@@ -305,10 +304,6 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
-  /**
-   * Below the level at which keep-alives list lost holds, only an attachment reveals them, or else
-   * a read.
-   */
   private void count(ClientNetwork.Exchange keepAlive, Stake hold, Unheard unheard) {
     Entry end = hold.end;
     if (end == null
@@ -318,11 +313,6 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
     if (keepAlive.peerIndex() < end.index()) {
       world.coverage().exempt("lease: keep-alive at a peer behind the revocation");
-    } else if (keepAlive.attaching() && !Feature.RETENTION.isIn(hold.endedAtLevel)) {
-      world.coverage().exempt("lease: keep-alive during an attach, at a former level");
-    } else if (!Feature.RETENTION.isIn(hold.endedAtLevel)
-        && keepAlive.client().access().wasEverRefused()) {
-      world.coverage().exempt("lease: revocation at a former level, and a refused client");
     } else {
       unheard.keepAlives++;
     }

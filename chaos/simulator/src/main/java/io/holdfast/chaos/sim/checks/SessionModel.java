@@ -89,11 +89,9 @@ final class SessionModel {
         && Objects.equals(opening.requestId(), request.requestId());
   }
 
-  void lose(Event.Revoked hold, boolean retains) {
+  void lose(Event.Revoked hold) {
     revocations.add(hold);
-    if (retains) {
-      lost.add(new LostHold(hold.lock(), hold.token(), hold.reason()));
-    }
+    lost.add(new LostHold(hold.lock(), hold.token(), hold.reason()));
     if (lost.size() > Limits.LOST_HOLDS_MAX) {
       lost.remove(0);
       lostOmitted++;
@@ -175,10 +173,7 @@ final class SessionModel {
     return responses.stream().filter(it -> id.equals(it.request().requestId()));
   }
 
-  /**
-   * @param retains false if a response that leaves its window leaves no trace
-   */
-  void remember(Stored response, Tenancy limits, boolean retains) {
+  void remember(Stored response, Tenancy limits) {
     RequestId id = Objects.requireNonNull(response.request().requestId());
     stored.put(id, response);
     responses.add(response);
@@ -192,17 +187,14 @@ final class SessionModel {
           numbers.remove(numbers.first());
         }
       }
-      if (!retains) {
-        stored.keySet().removeIf(this::isOld);
-      }
       return;
     }
-    boolean hasOwnWindow = retains && isGenerated(id);
+    boolean hasOwnWindow = isGenerated(id);
     List<RequestId> window = hasOwnWindow ? generated : texts;
     window.add(id);
     if (window.size() > limits.limit(Limit.CACHED_KEYS)) {
       RequestId oldest = window.remove(0);
-      if (hasOwnWindow || !retains) {
+      if (hasOwnWindow) {
         stored.remove(oldest);
       } else {
         evictedTexts.add(oldest);

@@ -1,7 +1,6 @@
 package io.holdfast.chaos.sim.checks;
 
 import io.holdfast.api.ErrorCode;
-import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
@@ -13,7 +12,6 @@ import io.holdfast.chaos.sim.cluster.Ledger.Entry;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.chaos.sim.plan.Tenancy;
-import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
 import io.holdfast.locks.command.Limit;
@@ -21,10 +19,8 @@ import io.holdfast.locks.command.LockName;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -55,17 +51,6 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** The same for its latest attempt. */
   private final Map<String, Long> retriedAtIndex = new HashMap<>();
 
-  /**
-   * Openings sent to a peer that has not applied the feature level at which it forwards addresses.
-   */
-  private final Set<String> withoutAddress = new HashSet<>();
-
-  /**
-   * Holds whose grant was evicted below {@link Feature#RETENTION}. Their text id runs again as a
-   * new request, also after an upgrade. {@link ProtocolModel} checks when a response is evicted.
-   */
-  private final Set<Stake> forgotten = new HashSet<>();
-
   /** By session, the number below which its client has declared that it will retry no request. */
   private final Map<Long, Long> acknowledgedBelow = new HashMap<>();
 
@@ -73,7 +58,7 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
   private boolean configured;
   private long settingsIndex;
 
-  /** Later entries were admitted by a leader that had applied the limits and the feature level. */
+  /** Later entries were admitted by a leader that had applied the limits. */
   private long boundAfterIndex = Long.MAX_VALUE;
 
   /** What an account has from an entry on. */
@@ -143,8 +128,8 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
   @Override
   public void applied(Entry entry) {
     Command command = entry.command();
-    if (command instanceof Command.Configure || command instanceof Command.Activate) {
-      configured |= command instanceof Command.Configure;
+    if (command instanceof Command.Configure) {
+      configured = true;
       settingsIndex = entry.index();
       boundAfterIndex = Long.MAX_VALUE;
     }
@@ -172,25 +157,9 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     touched.clear();
   }
 
-  @Override
-  public void reached(Entry entry, LockStateMachine state) {
-    if (Feature.RETENTION.isIn(state.level())) {
-      return;
-    }
-    for (Stake stake : ledger.open()) {
-      if (stake.isHold()
-          && stake.asked.id() instanceof RequestId.Key
-          && state.sessions().answer(stake.session.id(), stake.asked.id()).isEmpty()) {
-        forgotten.add(stake);
-      }
-    }
-  }
-
   /** Whether the service must recognise a request as the one that got this hold or wait. */
   private boolean isOwn(Stake stake, long session, @Nullable RequestId id) {
-    return stake.session.id() == session
-        && stake.asked.id().equals(id)
-        && !forgotten.contains(stake);
+    return stake.session.id() == session && stake.asked.id().equals(id);
   }
 
   /** The service drops such a response, although a delayed attempt may still arrive. */
@@ -214,13 +183,10 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
       return;
     }
     String told = tenancy.principals() ? opening.principal() : opening.address();
-    boolean mayBeUnknown = !tenancy.principals() && withoutAddress.contains(opening.nonce());
-    if (told.isEmpty() && mayBeUnknown) {
-      world.coverage().exempt("shares: opened through a peer that forwards no address");
-    } else if (!told.equals(account)) {
+    if (!told.equals(account)) {
       world.violate("shares", opening + " is not counted for " + account);
     }
-    if (told.equals(account) && hasShares()) {
+    if (hasShares()) {
       requireWithin(
           usage(account, 0).sessions().size(), share(Limit.SESSIONS), Limit.SESSIONS, entry);
     }
@@ -308,14 +274,6 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     return request instanceof Request.OpenSession opening
         ? opening.nonce()
         : request.session() + "/" + request.requestId();
-  }
-
-  @Override
-  public void arrived(ServicePeer peer, Request request) {
-    if (request instanceof Request.OpenSession opening
-        && !Feature.ADDRESSES.isIn(peer.machine().level())) {
-      withoutAddress.add(opening.nonce());
-    }
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.sim.checks;
 
-import io.holdfast.api.Feature;
 import io.holdfast.api.Limits;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.chaos.sim.cluster.Ledger;
@@ -53,9 +52,6 @@ public final class TimedEnds implements Ledger.Listener {
   private final ClockBounds clocks;
   private final Batch.Sizes sizes;
   private final Map<Stake, Timer> timers = new LinkedHashMap<>();
-
-  /** The maxima of holds that began at a level at which a maximum also ends the kept lock. */
-  private final Map<Stake, Timer> formerMaxima = new HashMap<>();
 
   /** By the fastest clock, a time at which each process had not started. */
   private final Map<Life, Long> notStartedNanos = new HashMap<>();
@@ -112,9 +108,6 @@ public final class TimedEnds implements Ledger.Listener {
   public void began(Stake stake, Entry entry) {
     if (stake.isHold() && stake.asked.holdMillis() > 0) {
       start(stake, entry, dueMillis(stake));
-      if (!Feature.RECORDED_TIMERS.isIn(ledger.level())) {
-        formerMaxima.put(stake, timers.get(stake));
-      }
     } else if (!stake.isHold() && stake.asked.waitMillis() > 0) {
       start(stake, entry, stake.asked.waitMillis());
     } else if (!stake.isHold() && stake.asked.waitMillis() == 0) {
@@ -150,7 +143,6 @@ public final class TimedEnds implements Ledger.Listener {
   @Override
   public void ended(Stake stake, Entry entry) {
     Timer timer = timers.remove(stake);
-    Timer maximum = formerMaxima.remove(stake);
     if (stake.isHold() ? isAskedFor(stake, entry) : !isTimeout(entry, stake)) {
       return;
     }
@@ -177,9 +169,7 @@ public final class TimedEnds implements Ledger.Listener {
     if (clocks.areExact() && passedMillis > timer.millis + 2 * LATE_MILLIS) {
       world.coverage().exempt("timed-end: late while no leader that knew the start could commit");
     }
-    if (passedMillis < timer.millis && maximum != null && passedMillis(maximum) >= maximum.millis) {
-      world.coverage().exempt("timed-end: kept lock ended by its maximum hold, at a former level");
-    } else if (passedMillis < timer.millis) {
+    if (passedMillis < timer.millis) {
       world.violate(
           "timed-end",
           "%s (%s) ends early, after %d ms of %d, by %s"
@@ -311,8 +301,6 @@ public final class TimedEnds implements Ledger.Listener {
   }
 
   private boolean recordsTime(ServicePeer leader) {
-    return Feature.RECORDED_TIMERS.isIn(ledger.level())
-        && !leader.isStopping()
-        && leader.degraded().isEmpty();
+    return !leader.isStopping() && leader.degraded().isEmpty();
   }
 }

@@ -67,10 +67,10 @@
  *       administrator, or by a close during its work.
  *   <li>{@code period-answer}: What a start is told is what the log decided, and a steady client
  *       learns it within 3 s. No work begins unconfirmed, and no transient failure ends a {@code
- *       standBy()} early. A period is refused only for its feature level or a clock. A success is
- *       confirmed only if it is recorded, reported as unrecorded only if it never is, and retried
- *       until the session ends or a peer refuses it; only a fault or an administrator leaves it
- *       unrecorded. A steady start is never out of the queue for 15 s.
+ *       standBy()} early. A period is refused only by a clock. A success is confirmed only if it is
+ *       recorded, reported as unrecorded only if it never is, and retried until the session ends or
+ *       a peer refuses it; only a fault or an administrator leaves it unrecorded. A steady start is
+ *       never out of the queue for 15 s.
  *   <li>{@code job-run}: Every start ends, none is skipped as running before its wait is over, and
  *       the log has the options that the host has set. An attempt counts only if its work began or
  *       its host was confirming it. A retry delay ends on time.
@@ -90,7 +90,7 @@
  *       closes none. The log contains no cycle, and no two threads wait for each other for 3 s.
  *   <li>{@code shares}: No share or session limit is exceeded; a request is rejected only if an
  *       attempt did not fit, and what its own earlier attempt got does not count, unless the client
- *       has acknowledged that grant, or it was evicted below feature level 4.
+ *       has acknowledged that grant.
  *   <li>{@code history}: Responses agree with the log, and no free lock is refused.
  *   <li>{@code read}: A read reflects everything applied anywhere before it was sent.
  *   <li>{@code quorum}: A keep-alive or linearizable read succeeds only if a majority responded to

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.sim.clients;
 
-import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.chaos.sim.cluster.Backup;
 import io.holdfast.chaos.sim.cluster.Cluster;
@@ -109,13 +108,8 @@ public final class BackupDownload implements BackupSink {
             "backup", peer.id() + " sent a state that differs from " + read.header().last());
       }
       world.coverage().mark("backup: from a " + (peer.isReadyLeader() ? "leader" : "follower"));
-      // Below level 4 a restore leaves kept locks taken, which the new cluster's checks do not
-      // expect. Another backup is requested after the timeout.
-      if (Feature.RECORDED_TIMERS.isIn(read.machine().level())
-          || read.machine().timers().timedHolds().isEmpty()) {
-        over = true;
-        then.accept(new Backup(world, ledger, read.header(), read.machine()));
-      }
+      over = true;
+      then.accept(new Backup(world, ledger, read.header(), read.machine()));
     } catch (BackupException refused) {
       world.violate("backup", peer.id() + " sent a damaged backup: " + refused.getMessage());
     }

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.sim.clients;
 
-import io.holdfast.api.Feature;
 import io.holdfast.chaos.sim.checks.CacheCheck;
 import io.holdfast.chaos.sim.checks.Checks;
 import io.holdfast.chaos.sim.checks.HistoryRecorder;
@@ -12,8 +11,8 @@ import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.WallClocks;
-import io.holdfast.chaos.sim.plan.ClientRelease;
 import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.JobCaller;
 import io.holdfast.chaos.sim.plan.Jobs;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.chaos.sim.plan.ScheduleFilter;
@@ -133,7 +132,7 @@ public final class Clients {
             clock,
             wallClocks.aheadOfClient(number),
             cluster.sizes().windows(),
-            ClientRelease.CURRENT),
+            JobCaller.FULL),
         random,
         new Marks(number));
   }
@@ -191,12 +190,6 @@ public final class Clients {
 
   Checks checks() {
     return checks;
-  }
-
-  /** Whether the service finds every deadlock, so that a thread may wait without a limit. */
-  boolean detectsDeadlocks() {
-    return Feature.TRANSPARENT_TRIES.isIn(ledger.level())
-        && !plan.faults().contains(Fault.FORMER_VERSION);
   }
 
   HistoryRecorder history() {

@@ -154,7 +154,7 @@ public final class JobHosts implements ClientNetwork.Tap {
                   cluster.wallClocks().aheadOfClient(number)
                       + random.nextLong(-skewMillis, skewMillis),
                   cluster.sizes().windows(),
-                  fleet.releaseOf(world.random(), number)),
+                  fleet.callerOf(world.random(), number)),
               random,
               this);
     }
@@ -194,7 +194,7 @@ public final class JobHosts implements ClientNetwork.Tap {
     /** Most hosts stand by, and a few only try. */
     private void ask(Fleet.Job shared) {
       Fleet.Job job =
-          host.release().optionsOf(random.nextInt(12) == 0 ? shared.edited(random) : shared);
+          host.caller().optionsOf(random.nextInt(12) == 0 ? shared.edited(random) : shared);
       long startMillis = startMillis(host.wallClockMillis());
       JobPeriod name = fleet.calendar().name(random, startMillis, host.wallClockMillis());
       boolean standsBy = fleet.isBurst() || random.nextInt(6) != 0;

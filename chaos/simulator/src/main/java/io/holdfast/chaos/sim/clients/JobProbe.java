@@ -3,7 +3,6 @@ package io.holdfast.chaos.sim.clients;
 import static io.holdfast.chaos.sim.checks.Checks.JOB_LOCK;
 
 import io.holdfast.api.AcquireMode;
-import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
@@ -43,7 +42,6 @@ final class JobProbe implements Ledger.Listener {
       cluster
           .ledger()
           .anyHold(random)
-          .filter(hold -> Feature.SEPARATE_HOLDS.isIn(cluster.ledger().level()))
           .filter(hold -> sessions.isOfClient(hold.session.id()))
           // A job stops when the faults end. Its hold would use up a survivor's share for good.
           .filter(hold -> !Survivors.owns(hold))

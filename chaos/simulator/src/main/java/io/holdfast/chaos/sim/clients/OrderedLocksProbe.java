@@ -1,6 +1,5 @@
 package io.holdfast.chaos.sim.clients;
 
-import io.holdfast.api.Feature;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.client.DistributedLock;
@@ -49,8 +48,7 @@ public final class OrderedLocksProbe {
     this.holder = holder;
     this.rival = rival;
     this.declares = world.random().of("ordered", 0).nextInt(3) == 0;
-    boolean pauses = !declares && Feature.PATIENT_OVERTAKING.isIn(cluster.ledger().level());
-    this.dueMillis = pauses ? Math.min(cluster.overtakePauseMillis(), URGENT_MILLIS) : 0;
+    this.dueMillis = declares ? 0 : Math.min(cluster.overtakePauseMillis(), URGENT_MILLIS);
   }
 
   /** Completes when the probe is over. A failed call, as at a client's share, ends it too. */

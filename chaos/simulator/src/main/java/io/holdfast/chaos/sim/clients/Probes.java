@@ -38,6 +38,7 @@ public final class Probes {
     JobProbe job = new JobProbe(world, cluster, checks.sessions());
     cluster.ledger().listen(job);
     job.start();
+    cluster.oldStore().ifPresent(store -> OldStoreProbe.start(world, cluster, store));
   }
 
   /** Starts those that run beside any workload. */

@@ -64,9 +64,6 @@ public final class RequestGenerator implements Ledger.Listener {
   private long names;
   private boolean flooded;
 
-  /** Whether the service may have stored a fingerprint that fits two different releases. */
-  private boolean releasesMayCollide;
-
   public RequestGenerator(
       SimWorld world, Cluster cluster, ClockBounds clocks, RandomGenerator random) {
     this.cluster = cluster;
@@ -118,11 +115,10 @@ public final class RequestGenerator implements Ledger.Listener {
     }
   }
 
-  /** The model knows the limits of the run and no others, and not the first release's rules. */
+  /** The model knows the limits of the run and no others. */
   private boolean isConfigured() {
     LockStateMachine state = cluster.leader().map(ServicePeer::machine).orElse(null);
     return state != null
-        && Feature.SEPARATE_HOLDS.isIn(state.level())
         && cluster.tenancy().limits().entrySet().stream()
             .allMatch(it -> state.capacity().limits().get(it.getKey()) == it.getValue());
   }
@@ -288,8 +284,7 @@ public final class RequestGenerator implements Ledger.Listener {
       hold = any(everHeld.subList(Math.max(0, everHeld.size() - RECENT), everHeld.size()));
     }
     long session = sessionOf(hold);
-    releasesMayCollide |= !Feature.SCRAMBLED_FINGERPRINTS.isIn(cluster.ledger().level());
-    RequestId id = releasesMayCollide ? newId(session) : id(session);
+    RequestId id = id(session);
     boolean keeps = random.nextInt(hold.asked.holdMillis() > 0 ? 2 : 12) == 0;
     return new Request.Release(
         session,

@@ -1,7 +1,6 @@
 package io.holdfast.chaos.sim.clients;
 
 import io.holdfast.api.ErrorCode;
-import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
@@ -42,7 +41,6 @@ final class ResizeProbe implements Ledger.Listener {
   private int limit = CLIENTS_LIMIT;
   private boolean resized;
   private boolean inFlight;
-  private boolean triedTooEarly;
 
   ResizeProbe(SimWorld world, Cluster cluster, Tenancy tenancy, HistoryRecorder recorder) {
     this.recorder = recorder;
@@ -78,14 +76,12 @@ final class ResizeProbe implements Ledger.Listener {
     return recorder.builder(SEMAPHORE);
   }
 
-  /** Few stay open in the history: one is in flight, and one is sent below the feature level. */
+  /** Few stay open in the history: one is in flight. */
   private void resize(int newLimit) {
-    boolean tooEarly = !Feature.RESIZING.isIn(cluster.ledger().level());
-    if (inFlight || cluster.isHealing() || (tooEarly && triedTooEarly)) {
+    if (inFlight || cluster.isHealing()) {
       return;
     }
     inFlight = true;
-    triedTooEarly |= tooEarly;
     // Not counted: a restored cluster remembers the ids of the old one.
     RequestId id = RequestId.of("resize-" + random.nextLong());
     Request.Resize request = new Request.Resize(SEMAPHORE, newLimit, id);
@@ -99,9 +95,6 @@ final class ResizeProbe implements Ledger.Listener {
       history().ok(process, null, world.now());
     } else if (reply instanceof Reply.Failed failed && failed.error() == ErrorCode.LIMIT_EXCEEDED) {
       history().notDone(process, world.now());
-    } else if (reply.equals(request.op().notInForce())) {
-      world.coverage().mark("resize: refused below its feature level");
-      history().info(process, world.now()); // A delayed earlier attempt may still take effect.
     } else {
       world.violate("resize", request + " gets " + reply);
     }

@@ -50,7 +50,7 @@ final class WorkFiber extends Fiber {
     private final int lock;
     private final boolean isNested;
 
-    /** The search for deadlocks may miss a hold of an older level, or without a waiter. */
+    /** The search for deadlocks may miss a hold without a waiter. */
     private final boolean isSearched;
 
     private final RandomGenerator random;
@@ -68,9 +68,7 @@ final class WorkFiber extends Fiber {
       this.lock = lock;
       this.isNested = outer != null;
       this.isSearched =
-          outer == null
-              ? clients.detectsDeadlocks()
-              : outer.isSearched && checks.work().hasKnownHolder(outer.work);
+          outer == null || (outer.isSearched && checks.work().hasKnownHolder(outer.work));
       this.random = random;
       this.then = then;
       boolean shared = random.nextInt(8) == 0;

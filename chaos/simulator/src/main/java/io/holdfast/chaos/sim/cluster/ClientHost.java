@@ -3,7 +3,7 @@ package io.holdfast.chaos.sim.cluster;
 import io.holdfast.chaos.driver.Answers;
 import io.holdfast.chaos.holdfast.workload.AnswerListener;
 import io.holdfast.chaos.holdfast.workload.CurrentSession;
-import io.holdfast.chaos.sim.plan.ClientRelease;
+import io.holdfast.chaos.sim.plan.JobCaller;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.spi.ClientRuntime;
@@ -44,7 +44,7 @@ public final class ClientHost implements ClientRuntime, Connector {
       PeerClock clock,
       long wallAheadMillis,
       Windows windows,
-      ClientRelease release) {
+      JobCaller caller) {
     /** Settings of today's client, with a wall clock that is set correctly. */
     public Settings(
         int number,
@@ -53,14 +53,7 @@ public final class ClientHost implements ClientRuntime, Connector {
         Duration requestTimeout,
         PeerClock clock) {
       this(
-          number,
-          endpoints,
-          sessionTtl,
-          requestTimeout,
-          clock,
-          0,
-          Windows.DEFAULT,
-          ClientRelease.CURRENT);
+          number, endpoints, sessionTtl, requestTimeout, clock, 0, Windows.DEFAULT, JobCaller.FULL);
     }
   }
 
@@ -159,8 +152,8 @@ public final class ClientHost implements ClientRuntime, Connector {
     return settings.number();
   }
 
-  public ClientRelease release() {
-    return settings.release();
+  public JobCaller caller() {
+    return settings.caller();
   }
 
   @Override

@@ -63,8 +63,6 @@ public final class ClientNetwork {
     /** The client has sent a request on a connection that was already broken. */
     default void discarded(Exchange exchange) {}
 
-    default void arrived(ServicePeer peer, Request request) {}
-
     default void answered(Exchange exchange, Reply reply) {}
 
     default void pushed(Event event) {}
@@ -425,7 +423,7 @@ public final class ClientNetwork {
     @Override
     public void send(RequestMessage message) {
       RequestMessage request =
-          new RequestMessage(message.id(), client.release().sends(message.request()));
+          new RequestMessage(message.id(), client.caller().sends(message.request()));
       RequestMessage carried = encoded ? Wire.carry(request) : request;
       if (request.request() instanceof Request.KeepAlive && !request.request().isProbe()) {
         keepAliveSent(client.number());
@@ -495,7 +493,6 @@ public final class ClientNetwork {
         greeted = true;
         peer.service().opened(this);
       }
-      taps.forEach(tap -> tap.arrived(peer, message.request()));
       if (!peer.service().submit(this, tenancy.principal(client.number()), List.of(message))) {
         reply(message.id(), Reply.Failed.of(ErrorCode.OVERLOADED, "the peer is overloaded"));
         flush();

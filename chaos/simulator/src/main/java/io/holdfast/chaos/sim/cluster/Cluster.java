@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim.cluster;
 
+import io.holdfast.api.Limits;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Jobs;
 import io.holdfast.chaos.sim.plan.Plan;
@@ -44,9 +45,6 @@ public final class Cluster {
 
   private static final long FEW_LOCKS = 10;
 
-  /** The feature levels of the releases. */
-  private static final List<Integer> FORMER_LEVELS = List.of(0, 3, 5, 6, 7, 8, 9);
-
   private final SimWorld world;
   private final Plan plan;
   private final PeerNetwork network;
@@ -62,7 +60,7 @@ public final class Cluster {
   private final List<ServicePeer> peers = new ArrayList<>();
   private boolean healing;
   private final boolean forgetful;
-  private final int formerLevel;
+  private final @Nullable OldStore oldStore;
   private final long overtakePauseMillis;
   private int lastIdentity;
 
@@ -88,10 +86,9 @@ public final class Cluster {
     return new Cluster(world, plan, false, world.random(), false, sizes);
   }
 
-  /** Former feature levels have other rules for a full state, which no model has. */
   private static Sizes sizes(Plan plan, boolean ownClients, SeededRandom limits) {
     return ownClients && !plan.hasLargeState()
-        ? Sizes.draw(limits.of("sizes", 0), !plan.faults().contains(Fault.FORMER_VERSION))
+        ? Sizes.draw(limits.of("sizes", 0), true)
         : Sizes.PRODUCTION;
   }
 
@@ -131,8 +128,8 @@ public final class Cluster {
             far ? 10_000_000 : 100_000,
             far ? farNanos : 1_500_000,
             plan.conditions().encoded());
-    formerLevel =
-        FORMER_LEVELS.get(world.random().of("former-level", 0).nextInt(FORMER_LEVELS.size()));
+    boolean upgrades = plan.faults().contains(Fault.FORMER_VERSION);
+    oldStore = upgrades ? OldStore.draw(world.random().of("former-level", 0)).orElse(null) : null;
     long usualPause = PeerServiceSettings.Times.DEFAULT.overtakePauseMillis();
     overtakePauseMillis =
         SeededRandom.oneOf(
@@ -142,11 +139,11 @@ public final class Cluster {
     invariants.founded(founding);
     for (Member member : members) {
       ServicePeer founder = addPeer(member, founding);
-      if (plan.faults().contains(Fault.FORMER_VERSION)) {
-        install(founder, formerLevel);
-        if (formerLevel == 0) {
-          founder.foundByFormerProgram();
-        }
+      if (upgrades) {
+        install(founder, Limits.FEATURE_LEVEL_MIN);
+      }
+      if (oldStore != null) {
+        founder.prepareDisk(oldStore.batch());
       }
     }
   }
@@ -178,9 +175,9 @@ public final class Cluster {
     peer.configure(settings(peer.member(), listed).withFeatureLevel(peer.featureLevel()));
   }
 
-  /** The feature level of the release that the founders run under {@code former-version}. */
-  public int formerLevel() {
-    return formerLevel;
+  /** What the founders' disks held at the start; empty if they were new. */
+  public Optional<OldStore> oldStore() {
+    return Optional.ofNullable(oldStore);
   }
 
   /** The {@code lock.overtake-pause-millis} of all peers. */

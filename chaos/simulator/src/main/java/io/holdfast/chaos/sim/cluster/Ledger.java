@@ -84,16 +84,6 @@ public final class Ledger implements ServicePeer.Listener {
     public boolean isMultiLock() {
       return items.size() > 1;
     }
-
-    /** The owner as its client named it: at feature level 0 the log adds the request id. */
-    public String name() {
-      return nameOf(owner);
-    }
-
-    public static String nameOf(String owner) {
-      int added = owner.indexOf(" #");
-      return added < 0 ? owner : owner.substring(0, added);
-    }
   }
 
   /**
@@ -138,7 +128,6 @@ public final class Ledger implements ServicePeer.Listener {
     public long beganNanos;
     public @Nullable Entry end;
     public long endedNanos;
-    public int endedAtLevel;
 
     private Stake(
         LockName lock,
@@ -387,7 +376,6 @@ public final class Ledger implements ServicePeer.Listener {
     open.remove(stake);
     stake.end = entry;
     stake.endedNanos = world.now();
-    stake.endedAtLevel = level;
     if (stake.isDelay) {
       tell(it -> it.delayEnded(stake, entry));
       return;

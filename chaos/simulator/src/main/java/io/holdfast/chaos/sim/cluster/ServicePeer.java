@@ -13,6 +13,7 @@ import io.holdfast.raft.sim.PeerNetwork;
 import io.holdfast.raft.sim.RaftInvariants;
 import io.holdfast.raft.sim.SimPeer;
 import io.holdfast.raft.sim.SimWorld;
+import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.service.PeerService;
 import io.holdfast.service.settings.PeerServiceSettings;
 import java.util.List;
@@ -68,6 +69,11 @@ public final class ServicePeer extends SimPeer {
     service = serving;
     machine = locks;
     return new Program(node, new WatchedLoop(serving));
+  }
+
+  /** Writes this to the empty disk of a peer that has not started yet. */
+  void prepareDisk(LogStorage.Batch batch) {
+    disk.prepare(batch);
   }
 
   /** From the next start on, most turns leave requests and entries to the following one. */

@@ -15,7 +15,6 @@ import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.Ledger.Entry;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
-import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
@@ -164,9 +163,7 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
             .filter(
                 it -> it.cached || (it.isHold() && !it.isKept() && leases.claimOf(it).isPresent()))
             .toList();
-    if (holds.isEmpty()
-        || plan.faults().contains(Fault.FORMER_VERSION)
-        || cluster.tenancy().limits().containsKey(Limit.CACHED_ANSWERS)) {
+    if (holds.isEmpty() || cluster.tenancy().limits().containsKey(Limit.CACHED_ANSWERS)) {
       return false;
     }
     Stake hold = holds.get(choices.nextInt(holds.size()));
@@ -174,7 +171,7 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
         leases
             .claimOf(hold)
             .map(it -> it.host)
-            .orElseGet(() -> clients.host(ClientHost.numberOf(hold.asked.name())));
+            .orElseGet(() -> clients.host(ClientHost.numberOf(hold.asked.owner())));
     world.coverage().mark("client: revoked without the permission to read");
     host.access().restrict();
     cluster.clientNetwork().reset(host.number());

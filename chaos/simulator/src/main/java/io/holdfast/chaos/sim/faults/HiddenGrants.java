@@ -62,7 +62,7 @@ final class HiddenGrants implements Ledger.Listener {
     if (stake.cached && newsAmbush != null && cachedLeft > 0 && !cluster.isHealing()) {
       // A recall may overtake the grant meanwhile.
       cachedLeft--;
-      int client = ClientHost.numberOf(stake.asked.name());
+      int client = ClientHost.numberOf(stake.asked.owner());
       long lateNanos = newsAmbush.nextLong(ttlNanos / 2);
       cluster.clientNetwork().lateNews().begin(client, LateNews.Kind.GRANTS, lateNanos);
     }

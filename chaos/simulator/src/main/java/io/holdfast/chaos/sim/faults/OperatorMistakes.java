@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim.faults;
 
+import io.holdfast.api.Limits;
 import io.holdfast.chaos.sim.cluster.Backup;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
@@ -255,7 +256,7 @@ final class OperatorMistakes {
     }
     world.coverage().mark(isFormer ? "operator: upgraded peer" : "operator: peer taken back");
     cluster.crash(peer);
-    cluster.install(peer, isFormer ? RaftNodeSettings.FEATURE_LEVEL : cluster.formerLevel());
+    cluster.install(peer, isFormer ? RaftNodeSettings.FEATURE_LEVEL : Limits.FEATURE_LEVEL_MIN);
     cluster.later(choices.nextBoolean() ? 0 : lastsNanos, () -> cluster.restart(peer));
   }
 

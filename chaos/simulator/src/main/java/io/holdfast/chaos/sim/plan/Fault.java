@@ -74,7 +74,9 @@ public enum Fault {
   TWO_PROCESSES,
   /** A backup is restored on one peer, while the others go on. */
   RESTORED_BACKUP,
-  /** The cluster was founded by an earlier release, and peers are upgraded and taken back. */
+  /**
+   * The peers run the last release, often on an old level's data, and are upgraded and taken back.
+   */
   FORMER_VERSION,
   /** Disks often have no room for a snapshot, until the faults end. */
   TIGHT_DISK,

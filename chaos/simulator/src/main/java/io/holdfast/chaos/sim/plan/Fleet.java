@@ -239,15 +239,15 @@ public record Fleet(
   }
 
   /** In some runs, hosts have not been upgraded. The oldest release knows no cron expression. */
-  public ClientRelease releaseOf(SeededRandom draws, int host) {
+  public JobCaller callerOf(SeededRandom draws, int host) {
     if (!SeededRandom.chance(draws.of("earlier-clients", 0), EARLIER_CLIENTS_SHARE)) {
-      return ClientRelease.CURRENT;
+      return JobCaller.FULL;
     }
-    ClientRelease drawn = SeededRandom.oneOf(draws.of("release", host), ClientRelease.values());
+    JobCaller drawn = SeededRandom.oneOf(draws.of("release", host), JobCaller.values());
     boolean needsCron =
         calendar.naming() == JobCalendar.Naming.CALENDAR
             && calendar.inService() instanceof CronCalendar;
-    return drawn == ClientRelease.LEVEL_8 && needsCron ? ClientRelease.LEVEL_9 : drawn;
+    return drawn == JobCaller.PLAIN && needsCron ? JobCaller.CONFIRMS_WAITS : drawn;
   }
 
   /** Whether all hosts start at once, at peers of finite speed. */

@@ -5,35 +5,35 @@ import io.holdfast.api.PeriodRequest;
 import io.holdfast.api.Request;
 
 /**
- * The releases of the Java client that can start a job. Today's client stands in for the earlier
- * ones, and its requests lose the fields that those did not have.
+ * Which of the optional fields of a job a caller sends. An HTTP caller may omit any of them. The
+ * Java client stands in for it, and its requests lose those fields.
  */
-public enum ClientRelease {
+public enum JobCaller {
   /** Confirms no start, and has no cron expression, retry delay, grace or exit code. */
-  LEVEL_8,
+  PLAIN,
   /** Confirms only a grant from the queue. */
-  LEVEL_9,
-  CURRENT;
+  CONFIRMS_WAITS,
+  FULL;
 
   /** Whether the attempt of such a grant counts only once the client has confirmed it. */
   public boolean confirms(boolean waited) {
     return switch (this) {
-      case LEVEL_8 -> false;
-      case LEVEL_9 -> waited;
-      case CURRENT -> true;
+      case PLAIN -> false;
+      case CONFIRMS_WAITS -> waited;
+      case FULL -> true;
     };
   }
 
   /** The options of a job that it can express. */
   public Fleet.Job optionsOf(Fleet.Job job) {
-    return this == LEVEL_8
+    return this == PLAIN
         ? new Fleet.Job(job.lock(), job.maxAttempts(), 0, 0, job.maxHoldMillis())
         : job;
   }
 
-  /** What it sends in place of a request of today's client. */
+  /** What it sends in place of a request of the Java client. */
   public Request sends(Request request) {
-    if (this != CURRENT && request instanceof Request.Acquire it && it.period() != null) {
+    if (this != FULL && request instanceof Request.Acquire it && it.period() != null) {
       return new Request.Acquire(
           it.session(),
           it.ttlMillis(),
@@ -48,9 +48,9 @@ public enum ClientRelease {
           it.traceparent(),
           it.cached(),
           it.using(),
-          earlier(it.period()));
+          reduced(it.period()));
     }
-    if (this == LEVEL_8 && request instanceof Request.Release it) {
+    if (this == PLAIN && request instanceof Request.Release it) {
       return new Request.Release(
           it.session(),
           it.requestId(),
@@ -64,10 +64,10 @@ public enum ClientRelease {
     return request;
   }
 
-  private PeriodRequest earlier(PeriodRequest period) {
+  private PeriodRequest reduced(PeriodRequest period) {
     JobOptions now = period.options();
     return period.with(
-        this == LEVEL_8
+        this == PLAIN
             ? JobOptions.NONE
             : new JobOptions(now.retryDelayMillis(), now.lateAfterMillis(), now.schedule(), true));
   }
