@@ -64,7 +64,7 @@ final class GoldenLog {
     List<String> lines = read(file);
     for (GoldenLog log : List.of(new GoldenLog(false), new GoldenLog(true))) {
       for (int at = 0; at < lines.size(); at++) {
-        String step = lines.get(at).split(" ")[0];
+        String step = lines.get(at).split(" ", 2)[0];
         String computed = step + " " + log.outcome(step);
         if (!computed.equals(lines.get(at))) {
           throw new AssertionError(
@@ -78,13 +78,13 @@ final class GoldenLog {
 
   private String outcome(String step) {
     if (step.startsWith("new=")) {
-      sizes = new MachineSizes(Long.parseLong(step.split("=")[1]), sizes.restoreRecordsMax());
+      sizes = new MachineSizes(Long.parseLong(step.split("=", 2)[1]), sizes.restoreRecordsMax());
       machine = new LockStateMachine(sizes);
       index = 0;
       return "started";
     }
     if (step.startsWith("usage=")) {
-      return Long.toString(machine.capacity().usage(step.split("=")[1]).bytes());
+      return Long.toString(machine.capacity().usage(step.split("=", 2)[1]).bytes());
     }
     return switch (step) {
       case "stall" -> Boolean.toString(MultiLockStall.oldestIn(machine).isPresent());
