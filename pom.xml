@@ -90,6 +90,7 @@
     <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <eclipse-collections.version>13.0.0</eclipse-collections.version>
     <!-- Elsa has only milestones. This is the one that MapDB declares. -->
     <elsa.version>3.0.0-M5</elsa.version>
@@ -337,6 +338,11 @@
         <groupId>org.eclipse.collections</groupId>
         <artifactId>eclipse-collections-forkjoin</artifactId>
         <version>${eclipse-collections.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>

@@ -246,6 +246,10 @@
                   <shadedPattern>${shaded}.net.jpountz.</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>org.apache.commons.io.</pattern>
+                  <shadedPattern>${shaded}.org.apache.commons.io.</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>org.HdrHistogram.</pattern>
                   <shadedPattern>${shaded}.org.HdrHistogram.</shadedPattern>
                 </relocation>

@@ -11,6 +11,7 @@ import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.Workloads;
+import io.holdfast.checker.input.format.Encoded;
 import io.holdfast.pages.ShellQuotes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -199,9 +200,9 @@ final class ClientSetup implements AutoCloseable {
     Map<String, String> fields = new HashMap<>();
     if (tokenFile != null) {
       try {
-        fields.put("token", Files.readString(tokenFile).strip());
+        fields.put("token", Encoded.read(tokenFile).strip());
       } catch (IOException e) {
-        throw wrong("--auth-token-file " + tokenFile + " cannot be read");
+        throw wrong("--auth-token-file " + tokenFile + " cannot be read: " + e);
       }
     }
     String prefix = isExternal() ? ExistingCluster.newLockPrefix() : "";

@@ -16,6 +16,7 @@ import io.holdfast.cli.text.Durations;
 import io.holdfast.pages.ShellQuotes;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -106,6 +107,8 @@ final class ScheduleOptions {
               : new Schedule.Replayed(FaultPlan.read(file, this::warn));
     } catch (IllegalArgumentException e) {
       throw wrong("--" + e.getMessage());
+    } catch (FileSystemException e) {
+      throw wrong("--schedule " + file + ": it cannot be read: " + e);
     } catch (IOException e) {
       throw wrong("--schedule " + file + ": " + e.getMessage());
     }

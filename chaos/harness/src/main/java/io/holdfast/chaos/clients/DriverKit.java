@@ -6,10 +6,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +40,8 @@ final class DriverKit {
 
   private static Path unpack() throws IOException {
     Path kit = Files.createTempDirectory("holdfast-driver-kit").toAbsolutePath();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(kit), "driver-kit"));
+    Runtime.getRuntime()
+        .addShutdownHook(new Thread(() -> FileUtils.deleteQuietly(kit.toFile()), "driver-kit"));
     for (String script : SCRIPTS) {
       copy(script, kit.resolve(script));
     }
@@ -68,14 +68,6 @@ final class DriverKit {
       }
       Files.createDirectories(file.getParent());
       Files.copy(in, file);
-    }
-  }
-
-  private static void delete(Path kit) {
-    try (Stream<Path> files = Files.walk(kit)) {
-      files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
-    } catch (IOException ignored) {
-      // It is gone already.
     }
   }
 }

@@ -5,9 +5,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.nemesis.Shape;
-import java.io.FileInputStream;
+import io.holdfast.checker.input.format.Encoded;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -154,12 +153,9 @@ public record FaultPlan(List<Planned> faults) {
     FaultPlan plan;
     try {
       ObjectMapper json = new ObjectMapper();
-      byte[] bytes;
-      try (InputStream in = new FileInputStream(file.toFile())) {
-        bytes = in.readAllBytes();
-      }
-      plan = json.readValue(bytes, FaultPlan.class);
-      for (JsonNode fault : json.readTree(bytes).path("faults")) {
+      String text = Encoded.read(file);
+      plan = json.readValue(text, FaultPlan.class);
+      for (JsonNode fault : json.readTree(text).path("faults")) {
         if (!fault.hasNonNull("atMillis")) {
           warnings.accept("a fault has no atMillis, so it begins at 0: " + fault);
         }

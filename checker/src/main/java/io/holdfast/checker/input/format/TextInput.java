@@ -47,12 +47,9 @@ public record TextInput(
       throw problems.at(
           0, 0, "the file is " + archive + "; expected text or gzip: unpack or export it");
     }
-    Charset charset = StandardCharsets.UTF_8;
-    if (magic.startsWith("efbbbf")) {
-      in.skipNBytes(3);
-    } else if (magic.startsWith("fffe") || magic.startsWith("feff")) {
-      charset = StandardCharsets.UTF_16;
-    }
+    Encoded text = Encoded.of(in);
+    Charset charset = text.charset();
+    in = new BufferedInputStream(text.bytes(), BUFFER_BYTES);
     in.mark(BUFFER_BYTES);
     String start = new String(in.readNBytes(BUFFER_BYTES), charset);
     in.reset();

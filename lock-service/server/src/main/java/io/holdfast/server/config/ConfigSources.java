@@ -1,6 +1,5 @@
 package io.holdfast.server.config;
 
-import io.holdfast.client.internal.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -168,7 +167,7 @@ public record ConfigSources(
 
   private static List<String> linesOf(Path path, List<ConfigProblem> problems) {
     try {
-      return TextFile.read(path, FILE_BYTES_MAX).lines().toList();
+      return TextFiles.read(path, FILE_BYTES_MAX).lines().toList();
     } catch (IOException e) {
       return unreadable(path, String.valueOf(e.getMessage()), problems);
     }

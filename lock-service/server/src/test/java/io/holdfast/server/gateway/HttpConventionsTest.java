@@ -63,8 +63,8 @@ class HttpConventionsTest {
   }
 
   @Test
-  void unescapedBytesThatAreNoUtf8AreLatin1() throws Exception {
-    assertThat(asked("/v1/locks/ü%20%C3%BC", ISO_8859_1)).extracting("lock").isEqualTo("ü ü");
+  void bytesThatAreNoUtf8AreRefused() throws Exception {
+    assertThat(head("GET /v1/locks/müller", ISO_8859_1)).startsWith("HTTP/1.1 400");
     assertThat(head("GET /v1/locks/m%FCller", UTF_8)).startsWith("HTTP/1.1 400");
   }
 

@@ -13,8 +13,7 @@ final class PercentEncoding {
   private PercentEncoding() {}
 
   /**
-   * Decodes a part of a path or query. Unescaped bytes above 127 are UTF-8, as curl sends them; if
-   * they are not valid UTF-8, they are Latin-1.
+   * Decodes a part of a path or query. Unescaped bytes above 127 are UTF-8, as curl sends them.
    *
    * @param text one character for each byte of the request
    * @throws IllegalArgumentException if the text is not percent-encoded UTF-8
@@ -23,14 +22,7 @@ final class PercentEncoding {
     if (text.chars().noneMatch(c -> c == '%' || c > 127)) {
       return text;
     }
-    try {
-      return decode(text.getBytes(StandardCharsets.ISO_8859_1));
-    } catch (IllegalArgumentException notUtf8) {
-      return decode(text.getBytes(StandardCharsets.UTF_8));
-    }
-  }
-
-  private static String decode(byte[] raw) {
+    byte[] raw = text.getBytes(StandardCharsets.ISO_8859_1);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(raw.length);
     for (int i = 0; i < raw.length; i++) {
       if (raw[i] != '%') {
@@ -52,7 +44,7 @@ final class PercentEncoding {
           .decode(ByteBuffer.wrap(bytes.toByteArray()))
           .toString();
     } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("the escapes are not UTF-8", e);
+      throw new IllegalArgumentException("its bytes are not UTF-8", e);
     }
   }
 }

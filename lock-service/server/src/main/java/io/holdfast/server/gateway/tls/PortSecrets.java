@@ -2,10 +2,12 @@ package io.holdfast.server.gateway.tls;
 
 import io.holdfast.client.internal.files.PemFile;
 import io.holdfast.client.internal.files.TlsFiles;
+import io.holdfast.server.config.TextFiles;
 import io.holdfast.server.gateway.access.GatewayException;
 import io.holdfast.server.gateway.access.GatewaySettings;
 import io.holdfast.server.security.CertificateExpiry;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyException;
 import java.security.cert.Certificate;
@@ -84,9 +86,18 @@ public record PortSecrets(Key key, Optional<Trust> trust) {
         .flatMap(first -> CertificateExpiry.outOfDate((X509Certificate) first));
   }
 
+  private static PemFile pem(Path file) throws IOException {
+    String text;
+    try {
+      text = TextFiles.read(file, PemFile.BYTES_MAX);
+    } catch (IOException e) {
+      throw new IOException(file + " cannot be read as PEM: " + e.getMessage(), e);
+    }
+    return PemFile.parse(file, text);
+  }
+
   private static Key readKey(GatewaySettings.Tls tls) throws IOException, GeneralSecurityException {
-    KeyManagerFactory keys =
-        TlsFiles.keys(PemFile.read(tls.certificateFile()), PemFile.read(tls.keyFile()));
+    KeyManagerFactory keys = TlsFiles.keys(pem(tls.certificateFile()), pem(tls.keyFile()));
     return new Key(KeyPairCheck.require(keys), keys);
   }
 
@@ -95,7 +106,7 @@ public record PortSecrets(Key key, Optional<Trust> trust) {
     if (tls.clientCaFile().isEmpty()) {
       return Optional.empty();
     }
-    List<Certificate> authorities = PemFile.read(tls.clientCaFile().get()).certificates();
+    List<Certificate> authorities = pem(tls.clientCaFile().get()).certificates();
     return Optional.of(new Trust(authorities, TlsFiles.trusting(authorities)));
   }
 
