@@ -1,16 +1,24 @@
 package io.holdfast.server.security;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.api.Permission;
-import io.holdfast.client.internal.files.TextFile;
+import io.holdfast.server.config.TextFiles;
 import java.io.IOException;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +69,23 @@ public final class PrincipalsFile {
       JsonMapper.builder()
           .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
+          .withCoercionConfigDefaults(
+              types ->
+                  Stream.of(CoercionInputShape.values())
+                      .forEach(shape -> types.setCoercion(shape, CoercionAction.Fail)))
           .build();
+
+  private record Content(@Nullable List<Entry> principals) {}
+
+  private record Entry(
+      @Nullable String name,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> tokenSha256,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> certificateSubjects,
+      @Nullable List<Rule> permissions) {}
+
+  private record Rule(
+      @Nullable String prefix, @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> allow) {}
 
   private final Map<String, Principal> byTokenHash = new HashMap<>();
   private final Map<String, Principal> bySubject = new HashMap<>();
@@ -76,7 +101,7 @@ public final class PrincipalsFile {
    */
   public static Principals read(Path file) throws PrincipalsException {
     try {
-      return parse(TextFile.read(file, BYTES_MAX));
+      return parse(TextFiles.read(file, BYTES_MAX));
     } catch (IOException e) {
       throw new PrincipalsException(
           "principals file " + file + " cannot be read: " + e.getMessage(), e);
@@ -92,10 +117,47 @@ public final class PrincipalsFile {
    */
   static Principals parse(String text) {
     try {
-      return new PrincipalsFile().readAll(JSON.readTree(text));
+      return new PrincipalsFile().readAll(bind(JSON.readTree(text)));
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(describe(e), e);
     }
+  }
+
+  /** Jackson's exception is not passed on, because it quotes the value. */
+  private static Content bind(JsonNode root) throws JsonProcessingException {
+    if (!root.isObject()) {
+      throw wrong("the file", "an object");
+    }
+    try {
+      return JSON.treeToValue(root, Content.class);
+    } catch (UnrecognizedPropertyException e) {
+      List<String> known =
+          Stream.of(e.getReferringClass().getRecordComponents())
+              .map(RecordComponent::getName)
+              .toList();
+      throw wrong(
+          place(e.getPath().subList(0, e.getPath().size() - 1)),
+          "only the fields " + known + " and not " + quoted(e.getPropertyName()));
+    } catch (MismatchedInputException e) {
+      throw wrong(place(e.getPath()), kind(e.getTargetType()));
+    }
+  }
+
+  private static String place(List<JsonMappingException.Reference> path) {
+    String steps =
+        path.stream()
+            .map(
+                it ->
+                    it.getFieldName() == null ? "[" + it.getIndex() + "]" : "." + it.getFieldName())
+            .collect(Collectors.joining());
+    return steps.isEmpty() ? "the file" : steps.substring(1);
+  }
+
+  private static String kind(@Nullable Class<?> type) {
+    if (type == null) {
+      return "a value";
+    }
+    return type.isRecord() ? "an object" : type == String.class ? "a string" : "an array";
   }
 
   /** Leaves the text out: it may contain a token in place of its hash. */
@@ -119,34 +181,30 @@ public final class PrincipalsFile {
     return "not JSON" + place + cause;
   }
 
-  private Principals readAll(JsonNode root) {
-    onlyFields(root, "the file", "principals");
-    JsonNode list = array(root, "principals", "the file");
+  private Principals readAll(Content content) {
+    List<Entry> list = required(content.principals(), "principals", "an array");
     for (int i = 0; i < list.size(); i++) {
       readPrincipal(list.get(i), "principals[" + i + "]");
     }
     return new Principals(byTokenHash, bySubject);
   }
 
-  private void readPrincipal(JsonNode node, String place) {
-    onlyFields(node, place, "name", "tokenSha256", "certificateSubjects", "permissions");
-    String name = text(node.path("name"), place + ".name");
+  private void readPrincipal(Entry entry, String place) {
+    String name = required(entry.name(), place + ".name", "a string");
     if (!NAME.matcher(name).matches()) {
       throw wrong(place + ".name", "1 to 128 letters, digits or . _ @ -");
     }
     if (!names.add(name)) {
       throw wrong(place + ".name", "a unique name; \"" + name + "\" appears twice");
     }
-    Principal principal = new Principal(name, readGrants(node, place));
-    boolean known = false;
-    for (String hash : texts(node, "tokenSha256", place)) {
+    Principal principal = new Principal(name, readGrants(entry, place));
+    for (String hash : entry.tokenSha256()) {
       if (!SHA_256.matcher(hash).matches()) {
         throw wrong(place + ".tokenSha256", "the token's SHA-256 in 64 lower-case hex digits");
       }
       refuseShared(byTokenHash.put(hash, principal), place + ".tokenSha256");
-      known = true;
     }
-    for (String subject : texts(node, "certificateSubjects", place)) {
+    for (String subject : entry.certificateSubjects()) {
       String own = place + ".certificateSubjects";
       for (String spelling : List.of(subject, asRfc2253(subject, own))) {
         Principal other = bySubject.put(spelling, principal);
@@ -154,9 +212,8 @@ public final class PrincipalsFile {
           refuseShared(other, own);
         }
       }
-      known = true;
     }
-    if (!known) {
+    if (entry.tokenSha256().isEmpty() && entry.certificateSubjects().isEmpty()) {
       throw wrong(place, "a tokenSha256 or a certificateSubject that identifies it");
     }
   }
@@ -178,20 +235,21 @@ public final class PrincipalsFile {
     return WORD.matcher(text).matches() ? "\"" + text + "\"" : "(hidden)";
   }
 
-  private static List<Principal.Grant> readGrants(JsonNode node, String place) {
+  private static List<Principal.Grant> readGrants(Entry entry, String place) {
     List<Principal.Grant> grants = new ArrayList<>();
-    JsonNode list = array(node, "permissions", place);
+    List<Rule> list = required(entry.permissions(), place + ".permissions", "an array");
     for (int i = 0; i < list.size(); i++) {
       String own = place + ".permissions[" + i + "]";
-      onlyFields(list.get(i), own, "prefix", "allow");
       Set<Permission> allowed = EnumSet.noneOf(Permission.class);
-      for (String name : texts(list.get(i), "allow", own)) {
+      for (String name : list.get(i).allow()) {
         allowed.add(permission(name, own + ".allow"));
       }
       if (allowed.isEmpty()) {
         throw wrong(own + ".allow", "at least one of " + permissionNames());
       }
-      grants.add(new Principal.Grant(text(list.get(i).path("prefix"), own + ".prefix"), allowed));
+      grants.add(
+          new Principal.Grant(
+              required(list.get(i).prefix(), own + ".prefix", "a string"), allowed));
     }
     return grants;
   }
@@ -210,42 +268,11 @@ public final class PrincipalsFile {
         .collect(Collectors.joining(", "));
   }
 
-  private static void onlyFields(JsonNode node, String place, String... known) {
-    if (!node.isObject()) {
-      throw wrong(place, "an object");
-    }
-    List<String> names = List.of(known);
-    for (Map.Entry<String, JsonNode> field : node.properties()) {
-      if (!names.contains(field.getKey())) {
-        throw wrong(place, "only the fields " + names + " and not " + quoted(field.getKey()));
-      }
-    }
-  }
-
-  private static JsonNode array(JsonNode node, String field, String place) {
-    JsonNode value = node.path(field);
-    if (!value.isArray()) {
-      throw wrong(place + "." + field, "an array");
+  private static <T> T required(@Nullable T value, String place, String kind) {
+    if (value == null) {
+      throw wrong(place, kind);
     }
     return value;
-  }
-
-  private static List<String> texts(JsonNode node, String field, String place) {
-    if (!node.has(field)) {
-      return List.of();
-    }
-    List<String> texts = new ArrayList<>();
-    for (JsonNode item : array(node, field, place)) {
-      texts.add(text(item, place + "." + field));
-    }
-    return texts;
-  }
-
-  private static String text(JsonNode node, String place) {
-    if (!node.isTextual()) {
-      throw wrong(place, "a string");
-    }
-    return node.textValue();
   }
 
   private static void refuseShared(@Nullable Principal other, String place) {
