@@ -1,6 +1,7 @@
 package io.holdfast.chaos.descriptor;
 
 import io.holdfast.chaos.containers.Images;
+import io.holdfast.chaos.descriptor.Descriptor.Debian;
 import io.holdfast.chaos.system.SystemUnderTest.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.testcontainers.utility.DockerImageName;
 
 /** The fields of a descriptor that say how to run its peers in containers. */
@@ -18,32 +21,24 @@ final class ContainerFields {
     String name() throws IOException, InterruptedException;
   }
 
-  private final Field root;
+  private final Descriptor root;
   private final Image image;
   private final int peers;
   private final int port;
-  private final Map<String, String> defaults;
   private final Map<String, Path> files = new LinkedHashMap<>();
 
-  /**
-   * @param defaults the field {@code settings}
-   */
-  ContainerFields(
-      Field root, Path directory, String system, int port, Map<String, String> defaults) {
+  ContainerFields(Descriptor root, Path directory, String system, int port) {
     this.root = root;
     this.port = port;
-    this.defaults = defaults;
-    image = image(root.get("image"), system);
-    peers = root.get("peers").number(1, SystemFile.PEERS_MAX);
-    root.get("files")
-        .members()
-        .forEach((target, source) -> files.put(target, local(target, source, directory)));
+    image = image(root.image(), system);
+    peers = Fields.number("peers", root.peers(), 1, SystemFile.PEERS_MAX);
+    root.files().forEach((target, source) -> files.put(target, local(target, source, directory)));
 
     Peer sample = new Peer(1, Collections.nCopies(peers, ""), Map.of());
     Set<String> builtIn = builtIn(sample).keySet();
-    for (String key : defaults.keySet()) {
+    for (String key : root.settings().keySet()) {
       if (builtIn.contains(key)) {
-        throw root.get("settings").get(key).wrong("has the name of a built-in placeholder");
+        throw Fields.wrong("settings." + key, "has the name of a built-in placeholder");
       }
     }
     // Finds unknown placeholders now, not when a container starts.
@@ -51,32 +46,40 @@ final class ContainerFields {
     var unusedEnvironment = environment(sample);
   }
 
-  private static Image image(Field field, String system) {
-    if (field.value().isObject()) {
-      field.allow("packages");
-      List<String> packages =
-          field.get("packages").elements().stream()
-              .map(it -> it.text("[a-z0-9][a-z0-9+.-]+", "the name of a Debian package"))
-              .toList();
+  private static Image image(@Nullable Either<String, Debian> given, String system) {
+    String meaning = "the name of an image, or {\"packages\": [...]}";
+    Either<String, Debian> field = Fields.required("image", given, meaning);
+    if (field.full() != null) {
+      String path = "image.packages";
+      List<String> packages = Fields.required(path, field.full().packages(), "an array of strings");
+      for (int at = 0; at < packages.size(); at++) {
+        Fields.text(
+            Fields.element(path, at),
+            packages.get(at),
+            "[a-z0-9][a-z0-9+.-]+",
+            "the name of a Debian package");
+      }
       return () -> Images.debian(system, packages);
     }
-    String meaning = "the name of an image, or {\"packages\": [...]}";
-    String image = field.text("[\\w./-]+([:@][\\w./-]+)*", meaning);
+    String image = Fields.text("image", field.brief(), "[\\w./-]+([:@][\\w./-]+)*", meaning);
     try {
       DockerImageName.parse(image).assertValid();
     } catch (IllegalArgumentException invalid) {
-      throw field.expected(meaning);
+      throw Fields.expected("image", image, meaning);
     }
     return () -> image;
   }
 
-  private static Path local(String target, Field source, Path directory) {
+  private static Path local(String target, String source, Path directory) {
+    String field = "files." + target;
     if (!target.startsWith("/") || (target + "/").startsWith("/data/")) {
-      throw source.wrong("must be named by an absolute path in the container, outside /data");
+      throw Fields.wrong(
+          field, "must be named by an absolute path in the container, outside /data");
     }
-    Path path = directory.resolve(source.text("[^\\x00]+", "a local path")).normalize();
+    Path path =
+        directory.resolve(Fields.text(field, source, "[^\\x00]+", "a local path")).normalize();
     if (!Files.isReadable(path)) {
-      throw source.wrong("names " + path + ", which cannot be read");
+      throw Fields.wrong(field, "names " + path + ", which cannot be read");
     }
     return path;
   }
@@ -94,7 +97,7 @@ final class ContainerFields {
 
   private Map<String, String> placeholders(Peer peer) {
     Map<String, String> values = builtIn(peer);
-    values.putAll(defaults);
+    values.putAll(root.settings());
     values.putAll(peer.settings());
     return values;
   }
@@ -114,13 +117,17 @@ final class ContainerFields {
 
   List<String> command(Peer peer) {
     Map<String, String> values = placeholders(peer);
-    return root.get("command").elements().stream().map(word -> word.expand(values)).toList();
+    List<String> words = Fields.required("command", root.command(), "an array of strings");
+    return IntStream.range(0, words.size())
+        .mapToObj(at -> Fields.expand(Fields.element("command", at), words.get(at), values))
+        .toList();
   }
 
   Map<String, String> environment(Peer peer) {
     Map<String, String> values = placeholders(peer);
     Map<String, String> variables = new LinkedHashMap<>();
-    root.get("environment").members().forEach((key, it) -> variables.put(key, it.expand(values)));
+    root.environment()
+        .forEach((key, it) -> variables.put(key, Fields.expand("environment." + key, it, values)));
     return variables;
   }
 }

@@ -15,33 +15,30 @@ final class ExitField {
   private ExitField() {}
 
   /** As {@link SystemUnderTest#mayExit}. */
-  static Predicate<List<String>> read(Field root, Optional<SystemUnderTest> installed) {
-    Field field = root.get("mayExit");
-    if (!field.isGiven() || field.value().isBoolean()) {
-      boolean always = field.flag(false);
+  static Predicate<List<String>> read(Descriptor root, Optional<SystemUnderTest> installed) {
+    Either<Boolean, List<String>> field = root.mayExit();
+    if (field == null || field.full() == null) {
+      boolean always = field != null && Boolean.TRUE.equals(field.brief());
       return faults -> always;
     }
-    if (!field.value().isArray()) {
-      throw field.expected("true, or an array of the faults under which a server may exit");
-    }
     Set<String> known = faultNames(root, installed);
-    List<String> named = field.elements().stream().map(it -> fault(it, known)).toList();
+    List<String> named = field.full();
+    for (int at = 0; at < named.size(); at++) {
+      if (!known.contains(named.get(at))) {
+        throw Fields.expected(
+            Fields.element("mayExit", at),
+            named.get(at),
+            "one of the faults " + String.join(", ", known));
+      }
+    }
     return faults -> !Collections.disjoint(faults, named);
   }
 
-  private static String fault(Field element, Set<String> known) {
-    String name = element.text("[a-z][a-z0-9-]*", "the name of a fault");
-    if (!known.contains(name)) {
-      throw element.expected("one of the faults " + String.join(", ", known));
-    }
-    return name;
-  }
-
-  private static Set<String> faultNames(Field root, Optional<SystemUnderTest> installed) {
+  private static Set<String> faultNames(Descriptor root, Optional<SystemUnderTest> installed) {
     Set<String> names = new TreeSet<>(ContainerTestbed.faultNames());
     installed.ifPresent(system -> system.nemeses().forEach(it -> names.add(it.name())));
     ClientFault.all().forEach(it -> names.add(it.faultName()));
-    names.addAll(root.get("faults").members().keySet());
+    names.addAll(root.faults().keySet());
     return names;
   }
 }

@@ -1,5 +1,10 @@
 package io.holdfast.chaos.descriptor;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.holdfast.chaos.descriptor.Descriptor.Fault;
+import io.holdfast.chaos.descriptor.Descriptor.LocalLogs;
+import io.holdfast.chaos.descriptor.Descriptor.Machine;
 import io.holdfast.chaos.hosts.Inventory;
 import io.holdfast.chaos.hosts.Inventory.Commands;
 import io.holdfast.chaos.hosts.Inventory.Host;
@@ -16,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -44,80 +48,78 @@ final class HostFields {
   /** A host before its commands are filled in. */
   private record Place(String name, String address, String endpoint) {}
 
-  private final Field root;
+  private final Descriptor root;
   private final Path directory;
   private final int port;
   private final List<Place> listed = new ArrayList<>();
 
-  HostFields(Field root, Path directory, int port) {
-    this.root = root;
+  HostFields(DescriptorJson json, Path directory, int port) {
+    this.root = json.fields();
     this.directory = directory;
     this.port = port;
-    if (root.get("hosts").isGiven()) {
-      readHosts(root.get("hosts"));
+    if (root.hosts() != null) {
+      readHosts(root.hosts());
     }
-    require("hosts", "shell");
-    require("shell", "find", "start", "stop", "peerPorts");
-    require("find", "start", "stop");
-    require("start", "find");
-    require("stop", "find");
-    if (!root.get("faults").isGiven()) {
-      require("hosts", "logs", "timeoutSeconds");
+    json.require("hosts", "shell");
+    json.require("shell", "find", "start", "stop", "peerPorts");
+    json.require("find", "start", "stop");
+    json.require("start", "find");
+    json.require("stop", "find");
+    if (!json.has("faults")) {
+      json.require("hosts", "logs", "timeoutSeconds");
     }
-  }
-
-  private void require(String needed, String... fields) {
-    for (String field : fields) {
-      if (root.get(field).isGiven() && !root.get(needed).isGiven()) {
-        throw root.get(needed).wrong("is missing; '" + field + "' needs it");
-      }
+    if (root.logs() != null && root.logs().brief() != null) {
+      json.require("shell", "logs");
     }
   }
 
-  private void readHosts(Field hosts) {
-    if (!hosts.value().isArray()
-        || hosts.value().isEmpty()
-        || hosts.value().size() > SystemFile.PEERS_MAX) {
-      throw hosts.expected("an array of 1 to " + SystemFile.PEERS_MAX + " hosts");
+  private void readHosts(List<Either<String, Machine>> hosts) {
+    if (hosts.isEmpty() || hosts.size() > SystemFile.PEERS_MAX) {
+      throw Fields.wrong(
+          "hosts", "has %d hosts; expected 1 to %d".formatted(hosts.size(), SystemFile.PEERS_MAX));
     }
     Set<String> endpoints = new HashSet<>();
-    for (Field host : hosts.elements()) {
-      Place place = place(host);
+    for (Either<String, Machine> host : hosts) {
+      String path = Fields.element("hosts", listed.size());
+      Place place = place(path, host);
       if (!endpoints.add(place.endpoint())) {
-        throw host.wrong("has the endpoint " + place.endpoint() + " of an earlier host");
+        throw Fields.wrong(path, "has the endpoint " + place.endpoint() + " of an earlier host");
       }
       if (!listed.isEmpty()
           && place.address().contains(":") != listed.get(0).address().contains(":")) {
-        throw host.wrong("mixes IPv6 addresses with others");
+        throw Fields.wrong(path, "mixes IPv6 addresses with others");
       }
       listed.add(place);
     }
   }
 
-  private Place place(Field host) {
-    if (host.value().isObject()) {
-      host.allow("name", "address", "endpoint");
-    }
+  private Place place(String path, Either<String, Machine> field) {
+    Machine host = requireNonNullElse(field.full(), new Machine(null, field.brief(), null));
     String address =
-        (host.value().isObject() ? host.get("address") : host)
-            .text(DNS_OR_IPV4 + "|" + IPV6, "an IP address or a DNS name, without user or port");
-    Field name = host.get("name");
-    Field endpoint = host.get("endpoint");
+        Fields.text(
+            field.full() == null ? path : path + ".address",
+            host.address(),
+            DNS_OR_IPV4 + "|" + IPV6,
+            "an IP address or a DNS name, without user or port");
     return new Place(
         // A command would take a leading dash for an option.
-        name.isGiven()
-            ? name.text("[^-\\p{Cntrl}]\\P{Cntrl}*", "a name that does not begin with -")
+        host.name() != null
+            ? Fields.text(
+                path + ".name",
+                host.name(),
+                "[^-\\p{Cntrl}]\\P{Cntrl}*",
+                "a name that does not begin with -")
             : address,
         address,
-        endpoint.isGiven()
-            ? endpoint(endpoint)
+        host.endpoint() != null
+            ? endpoint(path + ".endpoint", host.endpoint())
             : (address.contains(":") ? "[" + address + "]" : address) + ":" + port);
   }
 
-  private static String endpoint(Field field) {
-    String text = field.text("(" + DNS_OR_IPV4 + "|\\[" + IPV6 + "]):[1-9]\\d{0,4}", "HOST:PORT");
-    if (Integer.parseInt(text.substring(text.lastIndexOf(':') + 1)) > Field.PORT_MAX) {
-      throw field.expected("HOST:PORT");
+  private static String endpoint(String path, String text) {
+    if (!text.matches("(" + DNS_OR_IPV4 + "|\\[" + IPV6 + "]):[1-9]\\d{0,4}")
+        || Integer.parseInt(text.substring(text.lastIndexOf(':') + 1)) > Fields.PORT_MAX) {
+      throw Fields.expected(path, text, "HOST:PORT");
     }
     return text;
   }
@@ -143,18 +145,16 @@ final class HostFields {
       String address = endpoint.replaceAll("^\\[|]?:\\d+$", "");
       places.add(new Place(address, address, endpoint));
     }
-    List<Function<Field, String>> expanders = new ArrayList<>();
+    List<Map<String, String>> values = new ArrayList<>();
     List<Host> hosts = new ArrayList<>();
     for (int peer = 1; peer <= places.size(); peer++) {
-      Map<String, String> values = placeholders(places, peer, settings);
-      expanders.add(field -> ShellTemplate.expand(field, values));
-      hosts.add(host(places.get(peer - 1), expanders.get(peer - 1)));
+      values.add(placeholders(places, peer, settings));
+      hosts.add(host(places.get(peer - 1), values.get(peer - 1)));
     }
     List<OwnFault> faults = new ArrayList<>();
-    root.get("faults").members().forEach((name, it) -> faults.add(fault(name, it, expanders)));
-    Field timeout = root.get("timeoutSeconds");
-    int seconds =
-        timeout.isGiven() ? timeout.number(1, TIMEOUT_SECONDS_MAX) : TIMEOUT_SECONDS_DEFAULT;
+    root.faults().forEach((name, it) -> faults.add(fault(name, it, values)));
+    int timeout = requireNonNullElse(root.timeoutSeconds(), TIMEOUT_SECONDS_DEFAULT);
+    int seconds = Fields.number("timeoutSeconds", timeout, 1, TIMEOUT_SECONDS_MAX);
     checkDistinct(hosts);
     return new Inventory(hosts, peerPorts(), faults, directory, Duration.ofSeconds(seconds));
   }
@@ -170,11 +170,11 @@ final class HostFields {
         }
         String same = "is the same for hosts[%d] and hosts[%d]".formatted(earlier, later);
         if (!one.address().equals(other.address())) {
-          throw root.get("shell").wrong(same + "; use {{name}} in it, and different names");
+          throw Fields.wrong("shell", same + "; use {{name}} in it, and different names");
         }
         if (one.service().isPresent()
             && one.service().map(Service::find).equals(other.service().map(Service::find))) {
-          throw root.get("find").wrong(same + ", which share a machine; use {{peer}} in it");
+          throw Fields.wrong("find", same + ", which share a machine; use {{peer}} in it");
         }
       }
     }
@@ -195,84 +195,88 @@ final class HostFields {
     settings.forEach(
         (key, value) -> {
           if (values.put(key, value) != null) {
-            throw root.get("settings").get(key).wrong("has the name of a built-in placeholder");
+            throw Fields.wrong("settings." + key, "has the name of a built-in placeholder");
           }
         });
     return values;
   }
 
-  private Host host(Place place, Function<Field, String> expand) {
-    Function<String, Optional<Field>> given =
-        it -> Optional.of(root.get(it)).filter(Field::isGiven);
+  private Host host(Place place, Map<String, String> values) {
     return new Host(
         place.name(),
         place.address(),
         place.endpoint(),
-        given.apply("shell").map(expand),
-        given
-            .apply("find")
-            .map(expand)
+        Optional.ofNullable(root.shell()).map(it -> ShellTemplate.expand("shell", it, values)),
+        Optional.ofNullable(root.find())
             .map(
                 it ->
                     new Service(
-                        it, expand.apply(root.get("start")), expand.apply(root.get("stop")))),
-        given.apply("logs").map(it -> logs(it, expand)));
+                        ShellTemplate.expand("find", it, values),
+                        ShellTemplate.expand("start", root.start(), values),
+                        ShellTemplate.expand("stop", root.stop(), values))),
+        Optional.ofNullable(root.logs()).map(it -> logs(it, values)));
   }
 
-  private Logs logs(Field field, Function<Field, String> expand) {
-    if (!field.value().isObject()) {
-      require("shell", "logs");
-      return new Logs(true, expand.apply(field));
-    }
-    field.allow("local");
-    return new Logs(false, expand.apply(field.get("local")));
+  private static Logs logs(Either<String, LocalLogs> field, Map<String, String> values) {
+    return field.full() == null
+        ? new Logs(true, ShellTemplate.expand("logs", field.brief(), values))
+        : new Logs(false, ShellTemplate.expand("logs.local", field.full().local(), values));
   }
 
-  private OwnFault fault(String name, Field field, List<Function<Field, String>> expanders) {
+  /**
+   * @param values the placeholders of each host
+   */
+  private OwnFault fault(String name, Fault fault, List<Map<String, String>> values) {
+    String path = "faults." + name;
     if (!name.matches("[a-z][a-z0-9-]*")) {
-      throw field.wrong("must have a lower-case name such as restart-pods");
+      throw Fields.wrong(path, "must have a lower-case name such as restart-pods");
     }
     if (Stream.of("all", "none").anyMatch(name::equals)
         || name.startsWith("client-")
         || CommonNemeses.all().stream().anyMatch(it -> it.name().equals(name))) {
-      throw field.wrong("has a name that is reserved for built-in faults");
+      throw Fields.wrong(path, "has a name that is reserved for built-in faults");
     }
-    field.allow("on", "begin", "verify", "end", "endsServers");
     // No default where both are possible: a command for a host could damage this machine.
-    Field on = field.get("on");
     boolean onHost =
-        (on.isGiven() || root.get("shell").isGiven())
-            && on.text("host|local", "\"host\" or \"local\", where its commands run")
+        (fault.on() != null || root.shell() != null)
+            && Fields.text(
+                    path + ".on",
+                    fault.on(),
+                    "host|local",
+                    "\"host\" or \"local\", where its commands run")
                 .equals("host");
-    if (onHost && !root.get("shell").isGiven()) {
-      throw on.wrong("is \"host\", which needs the fields 'hosts' and 'shell'");
+    if (onHost && root.shell() == null) {
+      throw Fields.wrong(path + ".on", "is \"host\", which needs the fields 'hosts' and 'shell'");
     }
     return new OwnFault(
         name,
         onHost,
-        expanders.stream()
+        values.stream()
             .map(
-                expand ->
+                it ->
                     new Commands(
-                        expand.apply(field.get("begin")),
-                        expand.apply(field.get("verify")),
-                        expand.apply(field.get("end"))))
+                        ShellTemplate.expand(path + ".begin", fault.begin(), it),
+                        ShellTemplate.expand(path + ".verify", fault.verify(), it),
+                        ShellTemplate.expand(path + ".end", fault.end(), it)))
             .toList(),
-        Optional.of(field.get("endsServers")).filter(Field::isGiven).map(it -> it.flag(true)));
+        Optional.ofNullable(fault.endsServers()));
   }
 
   private List<Integer> peerPorts() {
-    Field field = root.get("peerPorts");
-    if (!field.isGiven()) {
+    List<Integer> ports = root.peerPorts();
+    if (ports == null) {
       return List.of();
     }
-    if (!field.value().isArray() || field.value().isEmpty()) {
-      throw field.expected("an array of the ports on which peers reach each other");
+    if (ports.isEmpty()) {
+      throw Fields.expected(
+          "peerPorts", ports, "an array of the ports on which peers reach each other");
     }
-    List<Integer> ports = field.elements().stream().map(Field::port).distinct().toList();
     if (ports.contains(SSH_PORT)) {
-      throw field.wrong("has " + SSH_PORT + ", but a partition must not cut SSH");
+      throw Fields.wrong("peerPorts", "has " + SSH_PORT + ", but a partition must not cut SSH");
     }
-    return ports;
+    return IntStream.range(0, ports.size())
+        .mapToObj(at -> Fields.port(Fields.element("peerPorts", at), ports.get(at)))
+        .distinct()
+        .toList();
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.holdfast.chaos.clients.DriverProcess;
+import io.holdfast.chaos.descriptor.Descriptor.Query;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -15,6 +16,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -22,6 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A yes-or-no question to a peer: by TCP, by HTTP or by a command. Thread-safe. */
 final class Probe {
@@ -61,50 +64,50 @@ final class Probe {
   private final String expect;
   private final int otherPort;
   private final Question question;
-  private final Field run;
+  private final String path;
+  private final @Nullable String run;
 
   /**
-   * @param field if it is not given, the probe asks whether the port accepts connections
+   * @param path of its field
    * @param directory in which a command runs
    */
-  Probe(Field field, Path directory) {
-    field.allow("send", "http", "run", "expect", "port");
-    Field send = field.get("send");
-    Field http = field.get("http");
-    run = field.get("run");
-    if (Stream.of(send, http, run).filter(Field::isGiven).count() > 1) {
-      throw field.wrong("may have only one of send, http and run");
+  Probe(String path, Query query, Path directory) {
+    this.path = path;
+    run = query.run();
+    if (Stream.of(query.send(), query.http(), run).filter(Objects::nonNull).count() > 1) {
+      throw Fields.wrong(path, "may have only one of send, http and run");
     }
-    expect = expression(field.get("expect"));
-    otherPort = field.get("port").isGiven() ? field.get("port").port() : 0;
-    if (http.isGiven()) {
-      String path =
-          http.text(
+    expect = expression(path + ".expect", Objects.requireNonNullElse(query.expect(), ""));
+    otherPort = query.port() == null ? 0 : Fields.port(path + ".port", query.port());
+    if (query.http() != null) {
+      String resource =
+          Fields.text(
+              path + ".http",
+              query.http(),
               "/([\\w/.~:@!$&'()*+,;=?-]|%\\p{XDigit}{2}|\\{\\{(peer|host|port)}})*",
               "a path such as /health");
-      question = target -> get(target, target.fill(path, it -> it));
-    } else if (run.isGiven()) {
-      run.shellCommand();
-      run.expand(Target.SAMPLE.placeholders());
-      question = target -> run(target, run.expand(target.placeholders()), directory);
-    } else if (send.isGiven() || field.get("expect").isGiven()) {
+      question = target -> get(target, target.fill(resource, it -> it));
+    } else if (run != null) {
+      var unused = command(Target.SAMPLE);
+      question = target -> run(target, command(target), directory);
+    } else if (query.send() != null || query.expect() != null) {
+      String send = Objects.requireNonNullElse(query.send(), "");
       String request =
-          send.isGiven() ? send.text("[\\x00-\\xff]*", "characters up to \\u00ff") : "";
+          Fields.text(path + ".send", send, "[\\x00-\\xff]*", "characters up to \\u00ff");
       question = target -> exchange(target, target.fill(request, it -> it).getBytes(ISO_8859_1));
     } else {
       question = Probe::accepts;
     }
   }
 
-  private static String expression(Field field) {
-    String text = field.isGiven() ? field.text() : "";
+  private static String expression(String path, String text) {
     try {
       var unused = Pattern.compile(Target.SAMPLE.fill(text, Pattern::quote));
       return text;
     } catch (PatternSyntaxException e) {
       // An unknown placeholder is the likelier cause.
-      field.expand(Target.SAMPLE.placeholders());
-      throw field.wrong("is not a regular expression: " + e.getDescription());
+      Fields.expand(path, text, Target.SAMPLE.placeholders());
+      throw Fields.wrong(path, "is not a regular expression: " + e.getDescription());
     }
   }
 
@@ -145,9 +148,14 @@ final class Probe {
 
   /** The command that {@link #ask} executes, if any. */
   Optional<String> command(int peer, String endpoint, int clientPort) {
-    return run.isGiven()
-        ? Optional.of(run.expand(target(peer, endpoint, clientPort).placeholders()))
-        : Optional.empty();
+    return run == null
+        ? Optional.empty()
+        : Optional.of(command(target(peer, endpoint, clientPort)));
+  }
+
+  private String command(Target target) {
+    String field = path + ".run";
+    return Fields.expand(field, Fields.shellCommand(field, run), target.placeholders());
   }
 
   private Target target(int peer, String endpoint, int clientPort) {

@@ -1,5 +1,8 @@
 package io.holdfast.chaos.descriptor;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.holdfast.chaos.descriptor.Descriptor.Freeing;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.Expiry;
 import java.time.Duration;
@@ -32,37 +35,42 @@ record PromiseFields(Set<Capability> capabilities, boolean clocks, Expiry expiry
   private static final int TTLS_MAX = 10;
   private static final int DELAY_SECONDS_MAX = 3_600;
 
-  static PromiseFields read(Field root) {
-    Field promises = root.get("promises");
+  static PromiseFields read(Descriptor root) {
+    List<String> promises = Fields.required("promises", root.promises(), "an array of strings");
+    for (int at = 0; at < promises.size(); at++) {
+      if (!PROMISES.contains(promises.get(at))) {
+        throw Fields.expected(
+            Fields.element("promises", at),
+            promises.get(at),
+            "one of " + String.join(", ", PROMISES));
+      }
+    }
     return new PromiseFields(
         capabilities(promises),
-        promises.elements().stream().anyMatch(it -> it.text().equals(CLOCKS)),
-        expiry(root.get("freesAfter")));
+        promises.contains(CLOCKS),
+        expiry(requireNonNullElse(root.freesAfter(), new Freeing(null, null))));
   }
 
-  private static Expiry expiry(Field field) {
-    field.allow("ttls", "seconds");
-    Field ttls = field.get("ttls");
-    Field seconds = field.get("seconds");
+  private static Expiry expiry(Freeing after) {
+    int ttls = requireNonNullElse(after.ttls(), 1);
+    int seconds = requireNonNullElse(after.seconds(), 0);
     return new Expiry(
-        ttls.isGiven() ? ttls.number(1, TTLS_MAX) : 1,
-        Duration.ofSeconds(seconds.isGiven() ? seconds.number(0, DELAY_SECONDS_MAX) : 0));
+        Fields.number("freesAfter.ttls", ttls, 1, TTLS_MAX),
+        Duration.ofSeconds(Fields.number("freesAfter.seconds", seconds, 0, DELAY_SECONDS_MAX)));
   }
 
-  private static Set<Capability> capabilities(Field promises) {
-    List<String> words =
-        promises.elements().stream()
-            .map(it -> it.text(String.join("|", PROMISES), "one of " + String.join(", ", PROMISES)))
-            .filter(it -> !it.equals(CLOCKS))
-            .toList();
+  private static Set<Capability> capabilities(List<String> promises) {
+    List<String> words = promises.stream().filter(it -> !it.equals(CLOCKS)).toList();
     if (words.containsAll(List.of("leases", "connections"))) {
-      throw promises.wrong(
+      throw Fields.wrong(
+          "promises",
           "has both leases and connections; a hold ends either with its TTL or with its connection");
     }
     Set<Capability> capabilities = EnumSet.of(Capability.CLIENT_FAULTS);
     for (String word : words) {
       if (!words.contains(NEEDS.getOrDefault(word, word))) {
-        throw promises.wrong("has " + word + ", which cannot be tested without " + NEEDS.get(word));
+        throw Fields.wrong(
+            "promises", "has " + word + ", which cannot be tested without " + NEEDS.get(word));
       }
       capabilities.add(Capability.valueOf(word.toUpperCase(Locale.ROOT)));
     }

@@ -1,10 +1,10 @@
 package io.holdfast.chaos.descriptor;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.holdfast.chaos.descriptor.Descriptor.Query;
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The field {@code version} of a descriptor: a literal, or a probe that asks. Thread-safe. */
 final class ServiceVersion {
@@ -17,19 +17,24 @@ final class ServiceVersion {
   private final String literal;
   private final Optional<Probe> probe;
 
-  ServiceVersion(Field field, Path directory) {
-    if (field.value().isObject()) {
+  ServiceVersion(@Nullable Either<String, Query> field, Path directory) {
+    if (field != null && field.full() != null) {
       literal = UNKNOWN;
-      probe = Optional.of(new Probe(field, directory));
-      if (Collections.disjoint(field.members().keySet(), List.of("expect", "http", "run"))) {
-        throw field.get("expect").expected("a regular expression that finds the version");
+      probe = Optional.of(new Probe("version", field.full(), directory));
+      if (!field.full().judgesResponse()) {
+        throw Fields.expected(
+            "version.expect", null, "a regular expression that finds the version");
       }
     } else {
       String meaning = "a string of up to " + CHARACTERS_MAX + " characters, or a probe";
-      literal =
-          field.isGiven() ? field.text("\\S.{0," + (CHARACTERS_MAX - 1) + "}", meaning) : UNKNOWN;
+      String regex = "\\S.{0," + (CHARACTERS_MAX - 1) + "}";
+      literal = field == null ? UNKNOWN : Fields.text("version", field.brief(), regex, meaning);
       probe = Optional.empty();
     }
+  }
+
+  Optional<Probe> probe() {
+    return probe;
   }
 
   boolean needsOwnAddress(int clientPort) {

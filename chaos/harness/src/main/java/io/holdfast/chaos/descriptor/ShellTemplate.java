@@ -4,6 +4,7 @@ import io.holdfast.pages.ShellQuotes;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fills in a shell command. The rule: the shell reads each placeholder as exactly its value,
@@ -37,22 +38,23 @@ final class ShellTemplate {
   /**
    * @throws IllegalArgumentException naming the field
    */
-  static String expand(Field field, Map<String, String> values) {
-    Matcher found = PLACEHOLDER.matcher(field.shellCommand());
-    String template = field.text();
+  static String expand(String path, @Nullable String given, Map<String, String> values) {
+    String template = Fields.shellCommand(path, given);
+    Matcher found = PLACEHOLDER.matcher(template);
     StringBuilder command = new StringBuilder();
     int done = 0;
     while (found.find()) {
       command.append(template, done, found.start());
       done = found.end();
-      String value = field.placeholder(found.group(), values);
+      String value = Fields.placeholder(path, found.group(), values);
       if (value.contains("\0")) {
-        throw field.wrong("has " + found.group() + ", whose value has a NUL character");
+        throw Fields.wrong(path, "has " + found.group() + ", whose value has a NUL character");
       }
       boolean plain = PLAIN.matcher(value).matches();
       Context context = contextAfter(command.toString());
       if (context != Context.SINGLE_QUOTES && OPEN_END.matcher(command).find()) {
-        throw field.wrong("has " + found.group() + " directly after $, $NAME or \\; write ${NAME}");
+        throw Fields.wrong(
+            path, "has " + found.group() + " directly after $, $NAME or \\; write ${NAME}");
       }
       // Before < or >, a bare number would be a file descriptor.
       boolean redirects = template.startsWith("<", done) || template.startsWith(">", done);
@@ -63,7 +65,8 @@ final class ShellTemplate {
             case DOUBLE_QUOTES -> value.replaceAll("[$`\"\\\\]", "\\\\$0");
             case UNKNOWN -> {
               if (!plain) {
-                throw field.wrong(
+                throw Fields.wrong(
+                    path,
                     "has %s, whose value needs quoting, after a substitution, comment or here-document; begin the command with v=%1$s; and use \"$v\""
                         .formatted(found.group()));
               }

@@ -1,16 +1,12 @@
 package io.holdfast.chaos.descriptor;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.chaos.clients.DriverProcess;
 import io.holdfast.chaos.clients.ExistingCluster;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.cluster.StateDigest;
+import io.holdfast.chaos.descriptor.Descriptor.Failover;
+import io.holdfast.chaos.descriptor.Descriptor.Query;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.Dialect;
@@ -20,57 +16,31 @@ import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workload;
+import io.holdfast.checker.input.format.Encoded;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A lock service that a JSON file describes; docs/other-systems.md has the format. Thread-safe. */
 public final class SystemFile implements SystemUnderTest {
   static final int PEERS_MAX = 9;
   private static final int FAILOVER_SECONDS_MAX = 3_600;
 
-  private static final List<String> FIELDS =
-      List.of(
-          "name",
-          "system",
-          "version",
-          "image",
-          "files",
-          "peers",
-          "command",
-          "environment",
-          "settings",
-          "port",
-          "ready",
-          "leader",
-          "elections",
-          "failsOverAfter",
-          "mayExit",
-          "driver",
-          "freesAfter",
-          "promises");
-
-  private static final JsonMapper JSON =
-      JsonMapper.builder()
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build();
-
   private final Path file;
   private final Path directory;
-  private final Field root;
+  private final DescriptorJson json;
+  private final Descriptor root;
 
   /** The system that supplies the driver, the workloads and the probes, if the file names one. */
   private final Optional<SystemUnderTest> installed;
@@ -82,7 +52,7 @@ public final class SystemFile implements SystemUnderTest {
   private final String name;
   private final ServiceVersion version;
   private final int port;
-  private final Map<String, String> defaults = new LinkedHashMap<>();
+  private final Map<String, String> defaults;
   private final ReadyProbe ready;
   private final Optional<Probe> leader;
   private final boolean elections;
@@ -97,78 +67,63 @@ public final class SystemFile implements SystemUnderTest {
    * @throws IllegalArgumentException if its content is wrong; the message names the field
    */
   public static SystemFile read(Path file) throws IOException {
-    JsonNode content;
-    try {
-      content = JSON.readTree(Files.readAllBytes(file));
-    } catch (JsonProcessingException e) {
-      JsonLocation at = Optional.ofNullable(e.getLocation()).orElse(JsonLocation.NA);
-      throw new IllegalArgumentException(
-          "invalid JSON at line %d, column %d: %s"
-              .formatted(at.getLineNr(), at.getColumnNr(), e.getOriginalMessage()),
-          e);
-    }
-    return new SystemFile(file, new Field("", content));
+    return new SystemFile(file, DescriptorJson.parse(Encoded.read(file)));
   }
 
-  private SystemFile(Path file, Field root) {
+  private SystemFile(Path file, DescriptorJson json) {
     this.file = file;
     this.directory = file.toAbsolutePath().resolveSibling(".").normalize();
-    this.root = root;
-    root.allow(Stream.concat(FIELDS.stream(), HostFields.NAMES.stream()).toArray(String[]::new));
-    root.refuseBeside("hosts", "image", "files", "peers", "command", "environment");
-    root.refuseBeside(
+    this.json = json;
+    this.root = json.fields();
+    json.refuseBeside("hosts", "image", "files", "peers", "command", "environment");
+    json.refuseBeside(
         "system", "name", "image", "leader", "elections", "driver", "promises", "freesAfter");
-    installed = installed(root.get("system"));
-    boolean hasImage =
-        root.get("image").isGiven()
-            || HostFields.NAMES.stream().noneMatch(it -> root.get(it).isGiven());
+    installed = Optional.ofNullable(root.system()).map(SystemFile::installed);
+    boolean hasImage = root.image() != null || HostFields.NAMES.stream().noneMatch(json::has);
     if (hasImage && installed.isPresent()) {
-      throw root.get("hosts").wrong("is missing; 'system' needs it, or 'faults'");
+      throw Fields.wrong("hosts", "is missing; 'system' needs it, or 'faults'");
     }
-    name = installed.map(SystemUnderTest::name).orElseGet(() -> name(root.get("name")));
-    version = new ServiceVersion(root.get("version"), directory);
+    name = installed.map(SystemUnderTest::name).orElseGet(() -> name(root.name()));
+    version = new ServiceVersion(root.version(), directory);
     port = port(hasImage);
-    root.get("settings").members().forEach((key, value) -> defaults.put(key, value.text()));
+    defaults = root.settings();
     containers =
-        hasImage
-            ? Optional.of(new ContainerFields(root, directory, name, port, defaults))
-            : Optional.empty();
-    hosts = new HostFields(root, directory, port);
-    ready = new ReadyProbe(file, new Probe(root.get("ready"), directory));
-    leader = leader(root.get("leader"), directory);
-    elections = root.get("elections").flag(true);
-    failsOverAfter = failoverTime(root.get("failsOverAfter"));
+        hasImage ? Optional.of(new ContainerFields(root, directory, name, port)) : Optional.empty();
+    hosts = new HostFields(json, directory, port);
+    Query readiness = Objects.requireNonNullElse(root.ready(), Query.CONNECT);
+    ready = new ReadyProbe(file, new Probe("ready", readiness, directory));
+    leader = Optional.ofNullable(root.leader()).map(it -> leader(it, directory));
+    elections = Objects.requireNonNullElse(root.elections(), true);
+    failsOverAfter = Optional.ofNullable(root.failsOverAfter()).map(SystemFile::failoverTime);
     mayExit = ExitField.read(root, installed);
-    driver = installed.isPresent() ? "" : root.get("driver").shellCommand();
+    driver = installed.isPresent() ? "" : Fields.shellCommand("driver", root.driver());
     promises = installed.isPresent() ? PromiseFields.NONE : PromiseFields.read(root);
     if (isForExistingMachines()) {
       hosts.check(defaults);
     }
   }
 
-  private static Optional<SystemUnderTest> installed(Field field) {
-    if (!field.isGiven()) {
-      return Optional.empty();
-    }
+  private static SystemUnderTest installed(String system) {
     List<SystemUnderTest> all = SystemUnderTest.installed();
     List<String> names = all.stream().map(SystemUnderTest::name).toList();
-    if (!names.contains(field.text())) {
-      throw field.expected("one of the installed systems " + names);
+    if (!names.contains(system)) {
+      throw Fields.expected("system", system, "one of the installed systems " + names);
     }
-    return Optional.of(all.get(names.indexOf(field.text())));
+    return all.get(names.indexOf(system));
   }
 
   /** 0 if only {@code --endpoints} names the ports. */
   private int port(boolean hasImage) {
-    Field field = root.get("port");
-    if (!field.isGiven() && installed.isPresent()) {
+    if (root.port() == null && installed.isPresent()) {
       return installed.get().clientPort();
     }
-    return field.isGiven() || hasImage || root.get("hosts").isGiven() ? field.port() : 0;
+    return root.port() != null || hasImage || root.hosts() != null
+        ? Fields.port("port", root.port())
+        : 0;
   }
 
   private boolean isForExistingMachines() {
-    return containers.isEmpty() || root.get("faults").isGiven();
+    return containers.isEmpty() || json.has("faults");
   }
 
   /**
@@ -184,7 +139,7 @@ public final class SystemFile implements SystemUnderTest {
       return Optional.empty();
     }
     if (!endpoints.isEmpty() && hosts.count() > 0) {
-      throw root.get("hosts").wrong("cannot be combined with --endpoints");
+      throw Fields.wrong("hosts", "cannot be combined with --endpoints");
     }
     Map<String, String> values = new LinkedHashMap<>(defaults);
     values.putAll(settings);
@@ -201,17 +156,21 @@ public final class SystemFile implements SystemUnderTest {
     Map<String, List<String>> commands = new LinkedHashMap<>();
     commands.put(
         "driver", List.of(installed.isPresent() ? String.join(" ", driverCommand()) : driver));
-    for (String field : List.of("ready", "leader", "version")) {
-      if (root.get(field).get("run").isGiven()) {
-        Probe probe = new Probe(root.get(field), directory);
-        commands.put(
-            field,
-            IntStream.rangeClosed(1, field.equals("version") ? 1 : endpoints.size())
-                .mapToObj(peer -> probe.command(peer, endpoints.get(peer - 1), port).orElseThrow())
-                .distinct()
-                .toList());
-      }
-    }
+    Map<String, Probe> probes = new LinkedHashMap<>(Map.of("ready", ready.probe()));
+    leader.ifPresent(it -> probes.put("leader", it));
+    version.probe().ifPresent(it -> probes.put("version", it));
+    probes.forEach(
+        (field, probe) -> {
+          List<String> runs =
+              IntStream.rangeClosed(1, field.equals("version") ? 1 : endpoints.size())
+                  .mapToObj(peer -> probe.command(peer, endpoints.get(peer - 1), port))
+                  .flatMap(Optional::stream)
+                  .distinct()
+                  .toList();
+          if (!runs.isEmpty()) {
+            commands.put(field, runs);
+          }
+        });
     return commands;
   }
 
@@ -220,34 +179,28 @@ public final class SystemFile implements SystemUnderTest {
     return existingMachines(List.of(), Map.of()).stream().toList();
   }
 
-  private static String name(Field field) {
-    String name = field.text("[a-z0-9]+([.-][a-z0-9]+)*", "a lower-case name such as my-lock");
+  private static String name(@Nullable String given) {
+    String name =
+        Fields.text(
+            "name", given, "[a-z0-9]+([.-][a-z0-9]+)*", "a lower-case name such as my-lock");
     if (SystemUnderTest.installed().stream().anyMatch(other -> other.name().equals(name))) {
-      throw field.expected("a name that no installed system has, or the field 'system' instead");
+      throw Fields.expected(
+          "name", name, "a name that no installed system has, or the field 'system' instead");
     }
     return name;
   }
 
-  private static Optional<Duration> failoverTime(Field field) {
-    if (!field.isGiven()) {
-      return Optional.empty();
-    }
-    if (!field.value().isObject()) {
-      throw field.expected("an object such as {\"seconds\": 60}");
-    }
-    field.allow("seconds");
-    return Optional.of(Duration.ofSeconds(field.get("seconds").number(1, FAILOVER_SECONDS_MAX)));
+  private static Duration failoverTime(Failover after) {
+    return Duration.ofSeconds(
+        Fields.number("failsOverAfter.seconds", after.seconds(), 1, FAILOVER_SECONDS_MAX));
   }
 
-  private static Optional<Probe> leader(Field field, Path directory) {
-    if (!field.isGiven()) {
-      return Optional.empty();
+  private static Probe leader(Query query, Path directory) {
+    if (!query.judgesResponse()) {
+      throw Fields.expected(
+          "leader.expect", null, "a regular expression that only a leader's response has");
     }
-    Probe probe = new Probe(field, directory);
-    if (Collections.disjoint(field.members().keySet(), List.of("expect", "http", "run"))) {
-      throw field.get("expect").expected("a regular expression that only a leader's response has");
-    }
-    return Optional.of(probe);
+    return new Probe("leader", query, directory);
   }
 
   @Override
@@ -349,7 +302,7 @@ public final class SystemFile implements SystemUnderTest {
 
   @Override
   public boolean isReady(int peer, String endpoint) {
-    if (installed.isPresent() && !root.get("ready").isGiven()) {
+    if (installed.isPresent() && root.ready() == null) {
       return installed.get().isReady(peer, endpoint);
     }
     return ready.passes(peer, endpoint, port);
@@ -358,10 +311,11 @@ public final class SystemFile implements SystemUnderTest {
   /** The kernel accepts connections for a paused server, and a sidecar may answer for it. */
   @Override
   public boolean readyNeedsResponse() {
-    Field probe = root.get("ready");
-    return Stream.of("http", "send", "expect").anyMatch(it -> probe.get(it).isGiven())
-        && !probe.get("run").isGiven()
-        && !probe.get("port").isGiven();
+    Query probe = root.ready();
+    return probe != null
+        && (probe.http() != null || probe.send() != null || probe.expect() != null)
+        && probe.run() == null
+        && probe.port() == null;
   }
 
   @Override
@@ -434,6 +388,6 @@ public final class SystemFile implements SystemUnderTest {
   /** The whole content, because the file may change after the run. */
   @Override
   public List<Fact> facts() {
-    return List.of(new Fact("Descriptor", root.value().toString()));
+    return List.of(new Fact("Descriptor", json.content().toString()));
   }
 }

@@ -48,7 +48,7 @@ class HostFieldsTest {
       quoteCharacter = '`',
       textBlock =
           """
-          "hosts": []                           | 'hosts' is []; expected an array of 1 to 9
+          "hosts": []                           | 'hosts' has 0 hosts; expected 1 to 9
           "hosts": null                         | 'hosts' is missing; 'shell' needs it
           "hosts": ["root@a"]                   | 'hosts[0]' is "root@a"; expected an IP address
           "hosts": ["a:22"]                     | 'hosts[0]' is "a:22"
@@ -62,7 +62,7 @@ class HostFieldsTest {
           "system": "toy"                       | 'name' cannot be combined with 'system'
           "port": null                          | 'port' is missing
           "shell": null                         | 'shell' is missing; 'find' needs it
-          "shell": ["ssh"]                      | 'shell' is ["ssh"]; expected a shell command
+          "shell": ["ssh"]                      | 'shell' is ["ssh"]; expected a string
           "shell": "ssh a sh"                   | 'shell' is the same for hosts[0] and hosts[1]
           "hosts": ["a", "b", {"name": "b", "address": "c"}]     | 'shell' is the same for hosts[1] and hosts[2]
           "hosts": ["a", {"address": "a", "endpoint": "a:7002"}] | 'find' is the same for hosts[0] and hosts[1]
@@ -70,7 +70,7 @@ class HostFieldsTest {
           "stop": null                          | 'stop' is missing; 'find' needs it
           "start": "toy {{host3}}"              | 'start' has the unknown placeholder {{host3}}
           "logs": {"remote": "a"}               | 'logs.remote' is unknown
-          "peerPorts": 7001                     | 'peerPorts' is 7001; expected an array of the ports
+          "peerPorts": 7001                     | 'peerPorts' is 7001; expected an array
           "peerPorts": [0]                      | 'peerPorts[0]' is 0
           "peerPorts": [22]                     | 'peerPorts' has 22
           "timeoutSeconds": 0                   | 'timeoutSeconds' is 0

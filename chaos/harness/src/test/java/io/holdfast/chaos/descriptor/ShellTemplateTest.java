@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,7 +64,7 @@ class ShellTemplateTest {
           List.of("x#", "x#"));
 
   private static String expand(String template, String value) {
-    return ShellTemplate.expand(new Field("start", TextNode.valueOf(template)), Map.of("v", value));
+    return ShellTemplate.expand("start", template, Map.of("v", value));
   }
 
   @Test

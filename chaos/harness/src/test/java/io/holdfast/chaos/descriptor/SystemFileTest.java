@@ -1,7 +1,9 @@
 package io.holdfast.chaos.descriptor;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -18,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,9 +97,18 @@ class SystemFileTest {
           "image": {"packages": ["a b"]}      | 'image.packages[0]' is "a b"
           "peers": 10                         | 'peers' is 10; expected a whole number from 1 to 9
           "elections": "no"                   | 'elections' is "no"; expected true or false
-          "mayExit": "pause"                  | 'mayExit' is "pause"; expected true, or an array
-          "mayExit": [1]                      | 'mayExit[0]' is 1; expected the name of a fault
+          "mayExit": "pause"                  | 'mayExit' is "pause"; expected true or false
+          "mayExit": [1]                      | 'mayExit[0]' is 1; expected a string
           "mayExit": ["paus"]                 | 'mayExit[0]' is "paus"; expected one of the faults
+          "port": 7000.5                      | 'port' is 7000.5; expected a whole number
+          "port": 70000000000                 | 'port' is 70000000000
+          "port": ""                          | 'port' is ""
+          "elections": 1                      | 'elections' is 1; expected true or false
+          "command": ["toy", null]            | 'command[1]' is null
+          "settings": {"a": null}             | 'settings.a' is null
+          "settings": {"a": true}             | 'settings.a' is true; expected a string
+          "settings": []                      | 'settings' is []; expected an object
+          "failsOverAfter": 60                | 'failsOverAfter' is 60; expected an object
           "port": "7000"                      | 'port' is "7000"
           "command": "toy"                    | 'command' is "toy"; expected an array
           "command": ["toy", 1]               | 'command[1]' is 1; expected a string
@@ -116,7 +128,7 @@ class SystemFileTest {
           "version": 1.5                      | 'version' is 1.5; expected a string
           "version": {"send": "a"}            | 'version.expect' is missing
           "leader": {"send": "a"}             | 'leader.expect' is missing
-          "driver": ["cat"]                   | 'driver' is ["cat"]; expected a shell command
+          "driver": ["cat"]                   | 'driver' is ["cat"]; expected a string
           "promises": ["token"]               | 'promises[0]' is "token"; expected one of tokens,
           "freesAfter": {"ttl": 2}            | 'freesAfter.ttl' is unknown
           "promises": ["leases"], "freesAfter": {"ttls": 0} | 'freesAfter.ttls' is 0; expected a whole number from 1
@@ -134,6 +146,26 @@ class SystemFileTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> read(content))
         .withMessageContaining("invalid JSON at line 2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void byteOrderMarkNamesTheEncoding(String encoding) throws IOException {
+    String text = Character.toString(0xFEFF) + LEAST.replace("[], \"port", "[\"é\"], \"port");
+    Path file = Files.writeString(folder.resolve("toy.json"), text, Charset.forName(encoding));
+
+    assertThat(SystemFile.read(file).command(new Peer(1, List.of("a", "b"), Map.of())))
+        .containsExactly("é");
+  }
+
+  @Test
+  void anotherEncodingIsRefused() throws IOException {
+    Path file =
+        Files.writeString(folder.resolve("toy.json"), LEAST.replace("cat", "é"), ISO_8859_1);
+
+    assertThatIOException()
+        .isThrownBy(() -> SystemFile.read(file))
+        .withMessageContaining("not UTF-8");
   }
 
   @Test
