@@ -7,11 +7,13 @@ import io.holdfast.bench.scale.PeerLogs;
 import io.holdfast.bench.scale.PeerUsage;
 import io.holdfast.bench.worker.LockLoad;
 import io.holdfast.bench.worker.Measured;
+import io.holdfast.bench.worker.Setup;
 import io.holdfast.cli.cluster.ChildProcess;
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Three peers with the launcher's defaults, whose throughput, elections and pauses are recorded.
@@ -25,7 +27,11 @@ final class WatchedCluster implements AutoCloseable {
   private Measured pairs = Measured.nothing();
 
   WatchedCluster(Path directory) throws IOException, InterruptedException {
-    system = Holdfast.startWith(directory, List.of("log.level = debug"), List.of("-Xlog:gc"));
+    system =
+        Holdfast.start(
+            directory,
+            Setup.DEFAULT.withSettings("log.level = debug").withJvmOptions("-Xlog:gc"),
+            Optional.empty());
   }
 
   HoldfastClient newClient() {

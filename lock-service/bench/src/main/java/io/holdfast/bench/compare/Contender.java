@@ -1,5 +1,7 @@
 package io.holdfast.bench.compare;
 
+import io.holdfast.bench.worker.Setup;
+import io.holdfast.bench.worker.Setup.Trait;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -10,7 +12,6 @@ import java.util.stream.Stream;
  * @param durability where an acknowledged lock is stored
  * @param factory class name of its {@code LockSystem.Factory}
  * @param failsOver whether its members are killed and restarted to measure the outage
- * @param zones the number of its members if each is in a zone of its own, and otherwise 0
  */
 record Contender(
     String id,
@@ -19,8 +20,12 @@ record Contender(
     String factory,
     boolean failsOver,
     Requirement requirement,
-    int zones) {
+    Setup setup) {
   private static final String FSYNC = "majority, fsync";
+  private static final Setup DELAY = Setup.DEFAULT.with(Trait.DELAYED);
+
+  /** All clients have one address here, which would count as one client. */
+  private static final Setup NO_SHARES = Setup.DEFAULT.withSettings("limit.share-percent = 100");
 
   /** Holdfast comes first, next to the systems most like it. */
   static final List<Contender> ALL =
@@ -32,13 +37,14 @@ record Contender(
               "io.holdfast.bench.holdfast.Holdfast$Factory",
               true,
               Requirement.nothing()),
-          of(
+          new Contender(
               "holdfast-secured",
               "Holdfast, secured",
               FSYNC,
-              "io.holdfast.bench.holdfast.Holdfast$Secured",
+              "io.holdfast.bench.holdfast.Holdfast$Factory",
               true,
-              Requirement.nothing()),
+              Requirement.nothing(),
+              Setup.DEFAULT.with(Trait.SECURED)),
           of(
               "zookeeper",
               "ZooKeeper",
@@ -102,23 +108,40 @@ record Contender(
       of("baseline", "Baseline", FSYNC, HOLDFAST.factory, true, HOLDFAST.requirement);
 
   static final Contender REDIS_MEMORY = parse("redis-memory");
-  static final Contender FIVE_PEERS = HOLDFAST.variant("5-peers", "5 peers", "FivePeers");
-  static final Contender LARGE = HOLDFAST.variant("large", "large heap", "Large");
+  static final Contender FIVE_PEERS =
+      HOLDFAST.variant("5-peers", "5 peers", Setup.DEFAULT.withMembers(5));
+  static final Contender LARGE =
+      HOLDFAST.variant(
+          "large",
+          "large heap",
+          NO_SHARES
+              .withSettings("limit.locks = 100000000")
+              .withJvmOptions("-Xmx4g", "-XX:+UseG1GC"));
 
   static final Contender DELAYED_BASELINE =
-      BASELINE.variant("delay", "default gather-micros", "Delayed");
+      BASELINE.variant("delay", "default gather-micros", DELAY);
 
   /** With a delay between peers; the default settings come first. */
   static final List<Contender> DELAYED =
       List.of(
-          HOLDFAST.variant("delay", "default gather-micros", "Delayed"),
-          HOLDFAST.variant("delay-gather-0", "gather-micros 0", "DelayedWithoutGathering"),
-          HOLDFAST.variant("delay-gather-3000", "gather-micros 3000", "DelayedWithLongGathering"),
+          HOLDFAST.variant("delay", "default gather-micros", DELAY),
+          HOLDFAST.variant(
+              "delay-gather-0", "gather-micros 0", DELAY.withSettings("raft.gather-micros = 0")),
+          HOLDFAST.variant(
+              "delay-gather-3000",
+              "gather-micros 3000",
+              DELAY.withSettings("raft.gather-micros = 3000")),
           DELAYED_BASELINE);
 
   static final List<Contender> SHORT_TIMEOUTS =
       Stream.of("zookeeper", "etcd")
-          .map(id -> parse(id).variant("short-timeouts", "Holdfast's timeouts", "ShortTimeouts"))
+          .map(
+              id ->
+                  parse(id)
+                      .variant(
+                          "short-timeouts",
+                          "Holdfast's timeouts",
+                          Setup.DEFAULT.with(Trait.SHORT_TIMEOUTS)))
           .toList();
 
   /** The systems that can run with a delay between this many members. Holdfast comes first. */
@@ -137,19 +160,15 @@ record Contender(
 
   Contender forBursts(boolean tls) {
     return tls
-        ? variant("burst-tls", "burst with TLS", "BurstsWithTls")
-        : variant("burst", "burst", "Bursts");
+        ? variant("burst-tls", "burst with TLS", NO_SHARES.with(Trait.CLIENT_TLS))
+        : variant("burst", "burst", NO_SHARES);
   }
 
   Contender spreadOver(int members) {
-    return new Contender(
-        id + "-zones-" + members,
-        title + ", " + members + " zones",
-        durability,
-        factory,
-        false,
-        requirement,
-        members);
+    return variant(
+        "zones-" + members,
+        members + " zones",
+        Setup.DEFAULT.with(Trait.IN_ZONES).withMembers(members));
   }
 
   /** The systems, and the other configurations of them that some parts start. */
@@ -173,15 +192,16 @@ record Contender(
     return contenders.stream().filter(it -> !it.isOf(BASELINE)).toList();
   }
 
-  /** The same system, started by another factory of the same class. */
-  private Contender variant(String suffix, String remark, String otherFactory) {
-    return of(
+  /** The same system, started in another way. */
+  private Contender variant(String suffix, String remark, Setup other) {
+    return new Contender(
         id + "-" + suffix,
         title + ", " + remark,
         durability,
-        factory.substring(0, factory.indexOf('$') + 1) + otherFactory,
+        factory,
         failsOver,
-        requirement);
+        requirement,
+        other);
   }
 
   /** Whether this is the system or a variant of it. */
@@ -196,7 +216,7 @@ record Contender(
       String factory,
       boolean failsOver,
       Requirement requirement) {
-    return new Contender(id, title, durability, factory, failsOver, requirement, 0);
+    return new Contender(id, title, durability, factory, failsOver, requirement, Setup.DEFAULT);
   }
 
   static Contender parse(String id) {

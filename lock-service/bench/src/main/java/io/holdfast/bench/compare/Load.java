@@ -1,6 +1,6 @@
 package io.holdfast.bench.compare;
 
-import io.holdfast.bench.worker.Line;
+import io.holdfast.bench.worker.Workload;
 import java.util.List;
 
 /** One kind of load; its text is how the command line names it. */
@@ -26,7 +26,8 @@ sealed interface Load permits Load.Pairs, Load.Named {
 
   /** A load as the first one of a cluster that has just started. */
   static Load cold(Load load) {
-    return new Named(load + "-cold", load.title() + ", first " + COLD_SECONDS + " s", load.order());
+    return new Named(
+        load + "-cold", load.title() + ", first " + COLD_SECONDS + " s", load.workload());
   }
 
   /** Acquires that are due at a fixed rate, on a warm cluster. */
@@ -42,20 +43,19 @@ sealed interface Load permits Load.Pairs, Load.Named {
   private static Load arrivals(String text, String suffix, String state) {
     int perSecond = count(text, text);
     String id = "arrivals-" + perSecond + suffix;
-    Line order =
-        Line.of("arrivals").with("perSecond", perSecond).with("lock", "compare/" + id + "/");
-    return new Named(id, Table.whole(perSecond) + " acquires/s, " + state, order);
+    Workload workload =
+        new Workload.Arrivals(perSecond, Workload.Arrivals.CLIENTS, "compare/" + id + "/", false);
+    return new Named(id, Table.whole(perSecond) + " acquires/s, " + state, workload);
   }
 
   private static Load handOver(String id, String title, boolean recall) {
-    Line order = Line.of("handover").with("recall", recall).with("lock", "compare/" + id + "/");
-    return new Named(id, title, order);
+    return new Named(id, title, new Workload.HandOver(recall, "compare/" + id + "/"));
   }
 
   String title();
 
   /** The load that a worker runs. */
-  Line order();
+  Workload workload();
 
   /**
    * Acquire and release.
@@ -86,20 +86,17 @@ sealed interface Load permits Load.Pairs, Load.Named {
     }
 
     @Override
-    public Line order() {
-      return Line.of("load")
-          .with("clients", clients)
-          .with("locks", locks)
-          .with("lock", "compare/" + this + "/");
+    public Workload workload() {
+      return new Workload.Pairs(clients, locks, "compare/" + this + "/", false);
     }
 
     private Load named(String suffix, String remark) {
-      return new Named(this + suffix, title() + remark, order());
+      return new Named(this + suffix, title() + remark, workload());
     }
 
     private Load cached() {
-      Line order = order().with("cached", true).with("lock", "compare/cached/" + this + "/");
-      return new Named(this + "-cached", title() + ", cached", order);
+      Workload workload = new Workload.Pairs(clients, locks, "compare/cached/" + this + "/", true);
+      return new Named(this + "-cached", title() + ", cached", workload);
     }
 
     private static String counted(int number, String what) {
@@ -113,7 +110,7 @@ sealed interface Load permits Load.Pairs, Load.Named {
   }
 
   /** A load that belongs to one part of the comparison. */
-  record Named(String id, String title, Line order) implements Load {
+  record Named(String id, String title, Workload workload) implements Load {
     @Override
     public String toString() {
       return id;

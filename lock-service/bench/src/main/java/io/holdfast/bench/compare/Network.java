@@ -1,17 +1,18 @@
 package io.holdfast.bench.compare;
 
-import io.holdfast.bench.worker.Line;
+import io.holdfast.bench.worker.Workload;
+import io.holdfast.bench.worker.Zones;
+import java.io.Serializable;
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 
 /**
  * The delays between a system's members, each way.
  *
  * @param nearMicros between the leader and one follower, unless the network is even
  */
-record Network(Kind kind, long delayMicros, long nearMicros) {
-  /** As many clients make the acquires of a fixed rate on loopback. */
-  private static final int ARRIVAL_CLIENTS_MIN = 64;
-
+record Network(Kind kind, long delayMicros, long nearMicros) implements Serializable {
   private static final int ARRIVAL_CLIENTS_MAX = 2_048;
 
   /** Free clients last for pairs of this many round trips. No system needs as many. */
@@ -42,27 +43,27 @@ record Network(Kind kind, long delayMicros, long nearMicros) {
     };
   }
 
-  /** What a worker does to have this network. */
-  Line order() {
-    Line even = Line.of("network").with("delay", delayMicros);
-    return switch (kind) {
-      case EVEN, NEAR_FAILED -> even;
-      case UNEVEN, NEAR_FAILING -> even.with("near", nearMicros);
-    };
+  /** Gives a worker's system this network. */
+  void arrange(Zones zones) throws Exception {
+    Duration delay = Duration.of(delayMicros, ChronoUnit.MICROS);
+    if (kind == Kind.UNEVEN || kind == Kind.NEAR_FAILING) {
+      zones.arrange(delay, Duration.of(nearMicros, ChronoUnit.MICROS));
+    } else {
+      zones.arrange(delay);
+    }
   }
 
   /** A load as it runs and is recorded in this network. */
   Load apply(Load load) {
-    Line order = load.order();
-    if (order.word().equals("arrivals")) {
-      long busy =
-          order.number("perSecond") * ROUND_TRIPS_PER_PAIR_MAX * 2 * delayMicros / 1_000_000;
-      order =
-          order
-              .with("clients", Math.min(ARRIVAL_CLIENTS_MIN + busy, ARRIVAL_CLIENTS_MAX))
-              .with("nearFails", kind == Kind.NEAR_FAILING);
+    Workload workload = load.workload();
+    if (workload instanceof Workload.Arrivals plain) {
+      long busy = delayMicros * 2 * ROUND_TRIPS_PER_PAIR_MAX * plain.perSecond() / 1_000_000;
+      int clients = (int) Math.min(plain.clients() + busy, ARRIVAL_CLIENTS_MAX);
+      workload =
+          new Workload.Arrivals(
+              plain.perSecond(), clients, plain.prefix(), kind == Kind.NEAR_FAILING);
     }
-    return new Load.Named(id() + "/" + load, title() + ", " + load.title(), order);
+    return new Load.Named(id() + "/" + load, title() + ", " + load.title(), workload);
   }
 
   private String id() {

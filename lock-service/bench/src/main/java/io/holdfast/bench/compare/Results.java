@@ -3,6 +3,7 @@ package io.holdfast.bench.compare;
 import io.holdfast.bench.worker.Burst;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RollingRestart;
+import io.holdfast.bench.worker.Zones.Delay;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,9 +31,6 @@ final class Results {
   private record Cell(String system, String column) {}
 
   private record Outage(String system, Signal signal) {}
-
-  /** By how much the messages between peers were delayed, one way. */
-  record Delay(long p50Micros, long p99Micros) {}
 
   void version(String system, String version) {
     versions.put(system, version);

@@ -1,5 +1,7 @@
 package io.holdfast.bench.compare;
 
+import io.holdfast.bench.worker.Order;
+import io.holdfast.bench.worker.Zones;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -152,7 +154,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
     if (trials == 0) {
       return;
     }
-    stopAllBut(systems);
+    turns.stopAllBut(systems);
     turns.startForTrials(systems);
     for (int trial = 1; trial <= trials; trial++) {
       for (Contender system : inOrderOf(trial, systems)) {
@@ -164,12 +166,13 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
   private void delay() {
     List<Contender> systems = variants(Contender.DELAYED);
     runOnly(systems);
-    systems.forEach(it -> turns.attempt(it, WorkerProcess::takePeerDelay)); // of the warm-up
+    Order<Zones.Delay> takeDelay = it -> it.zones().takeDelay(/* near= */ false);
+    systems.forEach(it -> turns.ask(it, takeDelay)); // of the warm-up
     for (int round = 1; round <= plan.timing().rounds(); round++) {
       plan.pairs().forEach(load -> systems.forEach(it -> turns.load(it, load)));
     }
     for (Contender system : systems) {
-      turns.attempt(system, worker -> results.peerDelay(system.id(), worker.takePeerDelay()));
+      turns.ask(system, takeDelay).ifPresent(delay -> results.peerDelay(system.id(), delay));
     }
   }
 
@@ -194,7 +197,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
   private void heldLocks() {
     runOnly(variants(List.of(Contender.LARGE)));
     for (int locks : plan.heldLocks()) {
-      turns.attempt(Contender.LARGE, worker -> worker.hold(locks));
+      turns.attempt(Contender.LARGE, worker -> worker.run(it -> it.system().hold(locks)));
       for (int round = 1; round <= plan.timing().rounds(); round++) {
         turns.load(Contender.LARGE, Load.amongHeld(locks));
       }
@@ -203,7 +206,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
 
   /** Each burst meets a new cluster, so that no trial is warmed or burdened by an earlier one. */
   private void bursts() {
-    stopAllBut(List.of());
+    turns.stopAllBut(List.of());
     for (int trial = 1; trial <= plan.bursts().trials(); trial++) {
       for (BurstPlan.Fleet fleet : plan.bursts().fleets()) {
         for (Contender system : inOrderOf(trial, variants(Contender.inBursts(fleet.tls())))) {
@@ -214,12 +217,8 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
   }
 
   private void runOnly(List<Contender> systems) {
-    stopAllBut(systems);
+    turns.stopAllBut(systems);
     turns.start(systems);
-  }
-
-  private void stopAllBut(List<Contender> systems) {
-    turns.stop(Contender.withVariants().stream().filter(it -> !systems.contains(it)).toList());
   }
 
   private List<Contender> failingOver() {

@@ -6,6 +6,7 @@ import static io.holdfast.bench.compare.Table.whole;
 
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RollingRestart;
+import io.holdfast.bench.worker.Zones;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.function.Function;
@@ -313,7 +314,7 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
   private Table achievedDelay() {
     Table table = new Table("One-way delay achieved", 1, "system", "p50 ms", "p99 ms");
     for (Contender system : DELAYED) {
-      Results.Delay delay = results.peerDelays().get(system.id());
+      Zones.Delay delay = results.peerDelays().get(system.id());
       if (delay != null) {
         table.row(
             system.title(), decimal(delay.p50Micros() / 1e3), decimal(delay.p99Micros() / 1e3));

@@ -2,14 +2,18 @@ package io.holdfast.bench.compare;
 
 import io.holdfast.bench.worker.Burst;
 import io.holdfast.bench.worker.Measured;
+import io.holdfast.bench.worker.Order;
 import io.holdfast.bench.worker.RollingRestart;
+import io.holdfast.bench.worker.Zones;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Starts the systems, gives them their turns, and stops them. */
@@ -49,7 +53,11 @@ final class Turns implements AutoCloseable {
   @Override
   public void close() {
     closing = true;
-    stop(List.copyOf(workers.keySet()));
+    stopAllBut(List.of());
+  }
+
+  void stopAllBut(List<Contender> kept) {
+    stop(workers.keySet().stream().filter(it -> !kept.contains(it)).toList());
   }
 
   void stop(List<Contender> contenders) {
@@ -152,9 +160,10 @@ final class Turns implements AutoCloseable {
     attempt(
         contender,
         worker -> {
-          worker.arrange(network);
+          worker.run(it -> network.arrange(it.zones()));
           Measured measured = round(worker, load);
-          Results.Delay delay = worker.takePeerDelay(network.isMajorityNear(contender.zones()));
+          boolean near = network.isMajorityNear(contender.setup().members());
+          Zones.Delay delay = worker.ask(it -> it.zones().takeDelay(near));
           add(contender, load, measured);
           results.addZoneFloor(contender.id(), load.toString(), new ZoneFloor(delay, fsyncMicros));
         });
@@ -181,7 +190,8 @@ final class Turns implements AutoCloseable {
     attempt(
         contender,
         worker -> {
-          double millis = worker.failOver(signal, "failover/" + signal + "-" + trial + "/");
+          String prefix = "failover/" + signal + "-" + trial + "/";
+          double millis = worker.ask(it -> it.failOver(signal.name(), prefix));
           results.addOutage(contender.id(), signal, millis);
           tell(
               "SIG%s of the leader, trial %d: %s %,.0f ms",
@@ -193,7 +203,7 @@ final class Turns implements AutoCloseable {
     attempt(
         contender,
         worker -> {
-          RollingRestart restart = worker.rollingRestart("restart/" + trial + "/");
+          RollingRestart restart = worker.ask(it -> it.rollingRestart("restart/" + trial + "/"));
           results.addRestart(contender.id(), restart);
           tell(
               "rolling restart %d: %s, longest acquire %,.0f ms, %d of %,d failed",
@@ -211,7 +221,7 @@ final class Turns implements AutoCloseable {
     attempt(
         contender,
         worker -> {
-          Burst burst = worker.burst(hosts);
+          Burst burst = worker.ask(it -> it.burst(hosts));
           results.addBurst(contender.id(), burst);
           tell(
               "trial %d: %s, %,d of %,d jobs ran, the last after %,.0f ms, %,d hosts failed",
@@ -231,6 +241,13 @@ final class Turns implements AutoCloseable {
 
   double fsyncMicros() throws IOException {
     return Floor.fsync(directory);
+  }
+
+  /** The answer of a system's worker. Empty if the system is not running, or fails now. */
+  <A> Optional<A> ask(Contender contender, Order<A> order) {
+    List<A> answer = new ArrayList<>();
+    attempt(contender, worker -> answer.add(worker.ask(order)));
+    return answer.stream().findFirst();
   }
 
   interface Task {

@@ -5,6 +5,7 @@ import static io.holdfast.bench.compare.Table.ratio;
 import static io.holdfast.bench.compare.Table.whole;
 
 import io.holdfast.bench.worker.Measured;
+import io.holdfast.bench.worker.Workload;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,7 +47,8 @@ record ZoneTables(Results results, ZonePlan plan) {
 
     static String title(Load load) {
       return switch (of(load)) {
-        case ACQUIRE -> "acquire at " + whole(load.order().real("perSecond")) + "/s";
+        case ACQUIRE ->
+            "acquire at " + whole(((Workload.Arrivals) load.workload()).perSecond()) + "/s";
         case PAIR -> "pair, " + load;
         case HANDOVER -> "handover, " + load;
       };

@@ -7,6 +7,7 @@ import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.Members;
 import io.holdfast.bench.worker.ServerCertificate;
+import io.holdfast.bench.worker.Setup;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.ClusterSecrets;
 import io.holdfast.cli.cluster.LocalCluster;
@@ -41,156 +42,69 @@ public final class Holdfast implements LockSystem {
 
   private static final Duration PEER_DELAY = Duration.ofMillis(1);
 
-  /** All hosts of a burst have one address here, which would count as one client. */
-  private static final String NO_SHARES = "limit.share-percent = 100";
-
   private final LocalCluster cluster;
   private final ClientAccess operator;
   private final ClientAccess application;
   private final AdminClient anyPeer;
-  private final DelayProxy proxy = new DelayProxy();
+  private final Optional<DelayProxy> proxy;
   private final HeldLocks heldLocks = new HeldLocks();
-  private boolean isInZones;
+  private final Setup setup;
 
-  private Holdfast(Path directory, int peers, List<String> settings, List<String> jvmOptions)
+  private Holdfast(ClusterPlan plan, Setup setup, ClientAccess operator, ClientAccess application)
       throws IOException {
-    this(plan(directory, peers, settings), jvmOptions, ClientAccess.PLAIN, ClientAccess.PLAIN);
-  }
-
-  private Holdfast(
-      ClusterPlan plan, List<String> jvmOptions, ClientAccess operator, ClientAccess application)
-      throws IOException {
+    this.setup = setup;
     this.operator = operator;
     this.application = application;
-    this.cluster =
-        LocalCluster.launchedBy(Path.of(System.getProperty("holdfast.launcher")), plan, jvmOptions);
+    this.proxy = setup.newProxy();
+    Path launcher = Path.of(System.getProperty("holdfast.launcher"));
+    ClusterPlan bound =
+        proxy.isEmpty() ? plan : plan.with(List.of("peer.bind-host = " + DelayProxy.BEHIND));
+    this.cluster = LocalCluster.launchedBy(launcher, bound, setup.jvmOptions());
     this.anyPeer = admin(plan.clientAddresses(), PATIENCE);
   }
 
-  private static ClusterPlan plan(Path directory, int peers, List<String> settings)
-      throws IOException {
-    return ClusterPlan.onFreePorts("compare", directory, peers).with(settings);
-  }
-
-  /** Starts three peers with the default settings. */
+  /** Starts the peers with the defaults of their launcher. */
   public static final class Factory implements LockSystem.Factory {
     @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return new Holdfast(directory, MEMBERS, List.of(), List.of()).started();
-    }
-
-    @Override
-    public LockSystem startInZones(Path directory, int members)
-        throws IOException, InterruptedException {
-      Holdfast system = behindProxy(directory, members, Duration.ZERO, List.of());
-      system.isInZones = true;
-      return system;
+    public Holdfast start(Path directory, Setup setup) throws Exception {
+      return Holdfast.start(directory, setup, setup.newCertificate(directory));
     }
   }
 
-  /** Starts three peers with TLS on both ports and principals, as an installation has them. */
-  public static final class Secured implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      ClusterPlan plan = plan(directory, MEMBERS, List.of()).secured();
-      ClusterSecrets secrets = plan.secrets().orElseThrow();
-      return new Holdfast(plan, List.of(), secrets.operator(), secrets.application()).started();
-    }
-  }
-
-  /** Starts five peers. */
-  public static final class FivePeers implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return new Holdfast(directory, 5, List.of(), List.of()).started();
-    }
-  }
-
-  /** Starts peers whose messages to each other are delayed. */
-  public static final class Delayed implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return delayed(directory);
-    }
-  }
-
-  /** As {@link Delayed}, with a leader that never waits for a larger batch. */
-  public static final class DelayedWithoutGathering implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return delayed(directory, "raft.gather-micros = 0");
-    }
-  }
-
-  /** As {@link Delayed}, with a leader that waits longer than a round trip for a larger batch. */
-  public static final class DelayedWithLongGathering implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return delayed(directory, "raft.gather-micros = 3000");
-    }
-  }
-
-  /** Starts peers that are sized for a million locks of one client. */
-  public static final class Large implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      List<String> settings = List.of("limit.locks = 100000000", "limit.share-percent = 100");
-      return new Holdfast(directory, MEMBERS, settings, List.of("-Xmx4g", "-XX:+UseG1GC"))
-          .started();
-    }
-  }
-
-  /** Starts peers for the hosts of a burst. */
-  public static final class Bursts implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return new Holdfast(directory, MEMBERS, List.of(NO_SHARES), List.of()).started();
-    }
-  }
-
-  /** As {@link Bursts}, with TLS for clients. */
-  public static final class BurstsWithTls implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws Exception {
-      return startWithTls(directory, List.of(NO_SHARES), ServerCertificate.create(directory));
-    }
-  }
-
-  /** Starts three peers with further settings and JVM options. */
-  public static Holdfast startWith(Path directory, List<String> settings, List<String> jvmOptions)
+  /**
+   * Starts the peers and waits until they serve.
+   *
+   * @param tls with which they serve their clients
+   */
+  public static Holdfast start(Path directory, Setup setup, Optional<ServerCertificate> tls)
       throws IOException, InterruptedException {
-    return new Holdfast(directory, MEMBERS, settings, jvmOptions).started();
-  }
-
-  /** Starts three peers with further settings, which serve their clients over TLS. */
-  public static Holdfast startWithTls(Path directory, List<String> more, ServerCertificate own)
-      throws IOException, InterruptedException {
-    List<String> settings = new ArrayList<>(more);
-    settings.add("tls.enabled = true");
-    settings.add("tls.certificate-file = " + own.certificate());
-    settings.add("tls.key-file = " + own.key());
-    ClientAccess access = ClientAccess.trusting(own.certificate(), Optional.empty());
-    return new Holdfast(plan(directory, MEMBERS, settings), List.of(), access, access).started();
-  }
-
-  private static Holdfast delayed(Path directory, String... more)
-      throws IOException, InterruptedException {
-    return behindProxy(directory, MEMBERS, PEER_DELAY, List.of(more));
-  }
-
-  private static Holdfast behindProxy(Path directory, int peers, Duration delay, List<String> more)
-      throws IOException, InterruptedException {
-    List<String> settings = new ArrayList<>(more);
-    settings.add("peer.bind-host = " + DelayProxy.BEHIND);
-    Holdfast system = new Holdfast(directory, peers, settings, List.of());
-    system.proxy.setDelay(delay);
-    for (ClusterPlan.PeerPlan peer : system.cluster.plan().peers()) {
-      system.proxy.forward(peer.id() - 1, peer.peerPort(), Duration.ZERO);
+    ClusterPlan plan =
+        ClusterPlan.onFreePorts("compare", directory, setup.members()).with(setup.settings());
+    if (setup.has(Setup.Trait.SECURED)) {
+      ClusterPlan secured = plan.secured();
+      ClusterSecrets secrets = secured.secrets().orElseThrow();
+      return new Holdfast(secured, setup, secrets.operator(), secrets.application()).started();
     }
-    return system.started();
+    ClientAccess access = ClientAccess.PLAIN;
+    if (tls.isPresent()) {
+      plan =
+          plan.with(
+              List.of(
+                  "tls.enabled = true",
+                  "tls.certificate-file = " + tls.get().certificate(),
+                  "tls.key-file = " + tls.get().key()));
+      access = ClientAccess.trusting(tls.get().certificate(), Optional.empty());
+    }
+    return new Holdfast(plan, setup, access, access).started();
   }
 
   private Holdfast started() throws IOException, InterruptedException {
+    if (proxy.isPresent()) {
+      proxy.get().setDelay(setup.has(Setup.Trait.DELAYED) ? PEER_DELAY : Duration.ZERO);
+      for (ClusterPlan.PeerPlan peer : cluster.plan().peers()) {
+        proxy.get().forward(peer.id() - 1, peer.peerPort(), Duration.ZERO);
+      }
+    }
     cluster.startAll();
     for (PeerProcess peer : cluster.alive()) {
       AdminClient admin = admin(List.of(peer.plan().clientAddress()), PROBE_TIMEOUT);
@@ -253,7 +167,8 @@ public final class Holdfast implements LockSystem {
   /** A client would move to the leader by itself, but a slow load can end before it does. */
   @Override
   public Clients open(int count) throws InterruptedException {
-    List<String> used = isInZones ? List.of(leaderAddress()) : clientAddresses();
+    List<String> used =
+        setup.has(Setup.Trait.IN_ZONES) ? List.of(leaderAddress()) : clientAddresses();
     return new HoldfastClients(used, Math.min(count, CONNECTIONS_MAX));
   }
 
@@ -320,13 +235,13 @@ public final class Holdfast implements LockSystem {
 
   @Override
   public DelayProxy proxy() {
-    return proxy;
+    return proxy.orElseGet(LockSystem.super::proxy);
   }
 
   @Override
   public void close() {
     cluster.close();
-    proxy.close();
+    proxy.ifPresent(DelayProxy::close);
   }
 
   private final class HoldfastClients implements Clients {

@@ -1,5 +1,7 @@
 package io.holdfast.bench.worker;
 
+import java.io.Serializable;
+
 /**
  * What happened when many new clients started at one instant.
  *
@@ -25,40 +27,8 @@ public record Burst(
     long elections,
     double serverCpuMillis,
     double clientCpuMillis,
-    String firstError) {
+    String firstError)
+    implements Serializable {
   /** Clients that hold a lease from before the burst until after it. */
   public static final int BYSTANDERS = 20;
-
-  Line toLine() {
-    return Line.of("burst")
-        .with("hosts", hosts)
-        .with("jobsRun", jobsRun)
-        .with("repeats", repeats)
-        .with("failedHosts", failedHosts)
-        .with("p50Millis", p50Millis)
-        .with("lastMillis", lastMillis)
-        .with("connections", connections)
-        .with("lostLeases", lostLeases)
-        .with("elections", elections)
-        .with("serverCpuMillis", serverCpuMillis)
-        .with("clientCpuMillis", clientCpuMillis)
-        .with("firstError", firstError);
-  }
-
-  /** Reads a worker's answer. */
-  public static Burst fromLine(Line line) {
-    return new Burst(
-        line.integer("hosts"),
-        line.integer("jobsRun"),
-        line.integer("repeats"),
-        line.integer("failedHosts"),
-        line.real("p50Millis"),
-        line.real("lastMillis"),
-        line.number("connections"),
-        line.integer("lostLeases"),
-        line.number("elections"),
-        line.real("serverCpuMillis"),
-        line.real("clientCpuMillis"),
-        line.text("firstError"));
-  }
 }

@@ -21,18 +21,19 @@ final class HandOvers {
     this.threads = threads;
   }
 
-  /** Repeats the hand-over that the order names, each time with a new lock. */
-  static Measured measure(LockSystem system, Line order) throws Exception {
-    boolean recall = Boolean.parseBoolean(order.text("recall"));
-    String prefix = order.text("lock") + System.nanoTime() + "/";
+  /** Repeats the hand-over, each time with a new lock. */
+  static Measured measure(
+      LockSystem system, Workload.HandOver kind, int warmUp, int seconds, int extra)
+      throws Exception {
+
+    String prefix = kind.prefix() + System.nanoTime() + "/";
     ExecutorService threads = Executors.newFixedThreadPool(2);
     try (LockSystem.Clients clients = system.open(2)) {
       HandOvers handOvers = new HandOvers(clients, threads);
-      Future<Boolean> loop = threads.submit(() -> handOvers.repeat(prefix, recall));
-      TimeUnit.SECONDS.sleep(order.integer("warmUp"));
+      Future<Boolean> loop = threads.submit(() -> handOvers.repeat(prefix, kind.recall()));
+      TimeUnit.SECONDS.sleep(warmUp);
       Measured measured =
-          new Windows(handOvers.latencies, system::memberPids)
-              .measure(order.integer("seconds"), order.integer("extra"));
+          new Windows(handOvers.latencies, system::memberPids).measure(seconds, extra);
       handOvers.ending = true;
       loop.get(1, TimeUnit.MINUTES);
       return measured;

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.HdrHistogram.Histogram;
 
 /**
  * A lock service with its members on this machine, and clients of it. Closing it ends every process
@@ -24,15 +23,7 @@ public interface LockSystem extends AutoCloseable {
      *
      * @param directory for data, configuration and logs; on the disk that is measured
      */
-    LockSystem start(Path directory) throws Exception;
-
-    /**
-     * As {@link #start}, with a {@link DelayProxy} between the members that adds no delay yet. The
-     * clients are in the leader's zone, and use the leader.
-     */
-    default LockSystem startInZones(Path directory, int members) throws Exception {
-      throw new UnsupportedOperationException("this system does not support the zones part");
-    }
+    LockSystem start(Path directory, Setup setup) throws Exception;
   }
 
   /** What runs, with its version. */
@@ -112,11 +103,6 @@ public interface LockSystem extends AutoCloseable {
   /** Acquires locks that no load uses until this many are held. */
   default void hold(int total) throws Exception {
     throw new UnsupportedOperationException("this system does not support the held-locks part");
-  }
-
-  /** Microseconds by which messages between members were delayed since the last call. */
-  default Histogram takePeerDelays() {
-    return proxy().takeDelays();
   }
 
   /** What delays the messages between members. */

@@ -1,8 +1,6 @@
 package io.holdfast.bench.worker;
 
-import java.nio.ByteBuffer;
-import java.util.Base64;
-import java.util.zip.DataFormatException;
+import java.io.Serializable;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -25,7 +23,8 @@ public record Measured(
     double otherCpuSeconds,
     long errors,
     String firstError,
-    long overlaps) {
+    long overlaps)
+    implements Serializable {
   static final int SIGNIFICANT_DIGITS = 3;
 
   /** Nothing measured yet. */
@@ -87,43 +86,5 @@ public record Measured(
         errors + other.errors,
         firstError.isEmpty() ? other.firstError : firstError,
         overlaps + other.overlaps);
-  }
-
-  Line toLine() {
-    ByteBuffer bytes = ByteBuffer.allocate(latencyMicros.getNeededByteBufferCapacity());
-    int length = latencyMicros.encodeIntoCompressedByteBuffer(bytes);
-    byte[] histogram = new byte[length];
-    bytes.flip().get(histogram);
-    return Line.of("measured")
-        .with("seconds", seconds)
-        .with("operations", operations)
-        .with("histogram", Base64.getEncoder().encodeToString(histogram))
-        .with("serverCpu", serverCpuSeconds)
-        .with("driverCpu", driverCpuSeconds)
-        .with("otherCpu", otherCpuSeconds)
-        .with("errors", errors)
-        .with("firstError", firstError)
-        .with("overlaps", overlaps);
-  }
-
-  /** Reads a worker's answer. */
-  public static Measured fromLine(Line line) {
-    try {
-      Histogram histogram =
-          Histogram.decodeFromCompressedByteBuffer(
-              ByteBuffer.wrap(Base64.getDecoder().decode(line.text("histogram"))), 0);
-      return new Measured(
-          line.real("seconds"),
-          line.number("operations"),
-          histogram,
-          line.real("serverCpu"),
-          line.real("driverCpu"),
-          line.real("otherCpu"),
-          line.number("errors"),
-          line.text("firstError"),
-          line.number("overlaps"));
-    } catch (DataFormatException e) {
-      throw new IllegalArgumentException("the histogram is damaged", e);
-    }
   }
 }

@@ -1,18 +1,22 @@
 package io.holdfast.bench.worker;
 
-import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Answers lines on the standard input with lines on the standard output, until the input ends. */
-final class Orders {
+/** The pipe between the comparison and a worker, and the worker's end of it. */
+public final class Orders {
   private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
 
   private final PrintStream answers = System.out;
@@ -44,26 +48,42 @@ final class Orders {
         .forEach(ProcessHandle::destroyForcibly);
   }
 
-  /** Carries out one line. */
-  interface Handler {
-    Line answer(Line order) throws Exception;
+  /** Sends an order or an answer. */
+  public static void write(OutputStream pipe, Object message) throws IOException {
+    // The whole message or nothing: one that cannot be serialized must not leave a part behind.
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (ObjectOutputStream objects = new ObjectOutputStream(bytes)) {
+      objects.writeObject(message);
+    }
+    bytes.writeTo(pipe);
+    pipe.flush();
   }
 
-  void answer(Line line) {
-    answers.println(line.encode());
+  /** Waits for the next message. Empty once the other end has closed the pipe. */
+  public static Optional<Object> read(InputStream pipe) throws IOException {
+    try {
+      return Optional.of(new ObjectInputStream(pipe).readObject());
+    } catch (EOFException closed) {
+      return Optional.empty();
+    } catch (ClassNotFoundException e) {
+      throw new IOException("the class of a message is missing: " + e.getMessage(), e);
+    }
   }
 
-  void failed(Exception failure) {
+  void answer(Object answer) throws IOException {
+    write(answers, answer);
+  }
+
+  void failed(Exception failure) throws IOException {
     failure.printStackTrace();
-    answer(Line.of("failed").with("message", failure));
+    answer(new Order.Failure(failure.toString()));
   }
 
-  void serve(Handler handler) throws IOException {
-    BufferedReader orders =
-        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    for (String text = orders.readLine(); text != null; text = orders.readLine()) {
+  /** Answers the orders on the standard input, until that ends. */
+  void serve(Worker worker) throws IOException {
+    for (Optional<Object> order = read(System.in); order.isPresent(); order = read(System.in)) {
       try {
-        answer(handler.answer(Line.decode(text)));
+        answer(((Order<?>) order.get()).carryOut(worker));
       } catch (Exception failure) {
         failed(failure);
       }

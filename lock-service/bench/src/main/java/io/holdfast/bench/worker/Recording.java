@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * (docs/checker.md). Each event is stamped outside the call: before the request leaves, and after
  * its answer is there.
  */
-final class Recording {
+public final class Recording {
   private static final int CLIENTS = 3;
   private static final int ROUNDS = 4;
   private static final long HOLD_MILLIS = 2;
@@ -26,7 +26,7 @@ final class Recording {
   private Recording() {}
 
   /** Lets the clients compete, and writes the history of it. */
-  static void write(LockSystem system, String lock, Path file) throws Exception {
+  public static void write(LockSystem system, String lock, Path file) throws Exception {
     Recording recording = new Recording();
     List<Thread> threads = new ArrayList<>();
     try (LockSystem.Clients clients = system.open(CLIENTS)) {

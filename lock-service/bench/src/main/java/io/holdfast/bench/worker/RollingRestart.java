@@ -1,5 +1,7 @@
 package io.holdfast.bench.worker;
 
+import java.io.Serializable;
+
 /**
  * What clients noticed of one graceful restart of all members.
  *
@@ -11,7 +13,8 @@ public record RollingRestart(
     long acquires,
     long failedAcquires,
     long failedReleases,
-    String firstError) {
+    String firstError)
+    implements Serializable {
   /** Acquires that are due each second meanwhile. */
   public static final int PER_SECOND = 100;
 
@@ -35,24 +38,5 @@ public record RollingRestart(
         outcome.failedAcquires(),
         measured.errors() - outcome.failedAcquires(),
         measured.firstError());
-  }
-
-  Line toLine() {
-    return Line.of("restarted")
-        .with("longestMillis", longestMillis)
-        .with("acquires", acquires)
-        .with("failedAcquires", failedAcquires)
-        .with("failedReleases", failedReleases)
-        .with("firstError", firstError);
-  }
-
-  /** Reads a worker's answer. */
-  public static RollingRestart fromLine(Line line) {
-    return new RollingRestart(
-        line.real("longestMillis"),
-        line.number("acquires"),
-        line.number("failedAcquires"),
-        line.number("failedReleases"),
-        line.text("firstError"));
   }
 }

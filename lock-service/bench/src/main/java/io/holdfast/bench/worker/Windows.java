@@ -45,7 +45,7 @@ record Windows(Recorder latencies, Supplier<List<Long>> members) {
   Measured around(Activity activity) throws Exception {
     Sample before = sample();
     activity.run();
-    return between(before, sample());
+    return Measured.nothing().plus(between(before, sample()));
   }
 
   static Measured quietest(List<Measured> windows, int wanted) {

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The process that runs one system. Does what the lines on its standard input say, answers each
- * with a line, and ends, with everything it started, when its input does.
+ * The process that runs one system. Reads a {@link Setup} from its standard input, then answers
+ * each {@link Order}, and ends, with everything it started, when its input does.
  */
 public final class Worker {
   private static final int FAIL_OVER_CLIENTS = 4;
-  private static final int ARRIVAL_CLIENTS = 64;
+
   private static final Duration BURST_IDLE = Duration.ofSeconds(2);
   private static final Duration BURST_WORK = Duration.ofSeconds(1);
 
@@ -34,8 +34,7 @@ public final class Worker {
   }
 
   /**
-   * @param arguments class name of the system's factory, its directory, and the number of members
-   *     if they are in zones
+   * @param arguments class name of the system's factory, and its directory
    */
   public static void main(String[] arguments) throws Exception {
     Orders orders = new Orders();
@@ -44,13 +43,10 @@ public final class Worker {
             .asSubclass(LockSystem.Factory.class)
             .getDeclaredConstructor()
             .newInstance();
-    Path directory = Path.of(arguments[1]);
-    try (LockSystem system =
-        arguments.length > 2
-            ? factory.startInZones(directory, Integer.parseInt(arguments[2]))
-            : factory.start(directory)) {
-      orders.answer(Line.of("ready").with("version", system.version()));
-      orders.serve(new Worker(system)::answer);
+    Setup setup = (Setup) Orders.read(System.in).orElseThrow();
+    try (LockSystem system = factory.start(Path.of(arguments[1]), setup)) {
+      orders.answer(system.version());
+      orders.serve(new Worker(system));
     } catch (Exception failure) {
       orders.failed(failure);
     }
@@ -58,74 +54,33 @@ public final class Worker {
     System.exit(0);
   }
 
-  private Line answer(Line order) throws Exception {
-    return switch (order.word()) {
-      case "load" -> load(order);
-      case "arrivals" -> arrivals(order);
-      case "restart" -> rollingRestart(order.text("lock"));
-      case "handover" -> HandOvers.measure(system, order).toLine();
-      case "failover" -> failOver(order.text("signal"), order.text("lock"));
-      case "burst" -> burst(order.integer("hosts"));
-      case "hold" -> {
-        system.hold(order.integer("locks"));
-        yield Line.of("held");
-      }
-      case "network" -> zones.arrange(order);
-      case "delay" -> zones.takeDelays(order);
-      case "record" -> {
-        Recording.write(system, order.text("lock"), Path.of(order.text("file")));
-        yield Line.of("recorded");
-      }
-      default -> throw new IllegalArgumentException("unknown order " + order.word());
-    };
+  public LockSystem system() {
+    return system;
   }
 
-  private Line load(Line order) throws Exception {
-    try (LockLoad load =
-        new LockLoad(
-            system,
-            order.integer("clients"),
-            order.integer("locks"),
-            order.text("lock"),
-            order.values().containsKey("cached"))) {
-      return load.measure(order.integer("warmUp"), order.integer("seconds"), order.integer("extra"))
-          .toLine();
-    }
+  public Zones zones() {
+    return zones;
   }
 
-  private Line arrivals(Line order) throws Exception {
-    int perSecond = order.integer("perSecond");
-    int warmUp = order.integer("warmUp");
-    int seconds = order.integer("seconds");
-    int clients =
-        order.values().containsKey("clients") ? order.integer("clients") : ARRIVAL_CLIENTS;
-    try (ArrivalLoad load = new ArrivalLoad(system, clients, order.text("lock"))) {
-      if (warmUp > 0) {
-        load.measure(perSecond, () -> TimeUnit.SECONDS.sleep(warmUp));
-      }
-      if (Boolean.parseBoolean(order.values().get("nearFails"))) {
-        return zones.whileTheNearFollowerFails(load, perSecond, seconds).toLine();
-      }
-      return load.measure(perSecond, () -> TimeUnit.SECONDS.sleep(seconds)).measured().toLine();
-    }
-  }
-
-  private Line burst(int hosts) throws Exception {
+  /** Starts this many new clients at one instant. */
+  public Burst burst(int hosts) throws Exception {
     try (BurstLoad load = new BurstLoad(system)) {
-      return load.measure(hosts, BURST_IDLE, BURST_WORK).toLine();
+      return load.measure(hosts, BURST_IDLE, BURST_WORK);
     }
   }
 
-  private Line rollingRestart(String prefix) throws Exception {
-    try (ArrivalLoad load = new ArrivalLoad(system, ARRIVAL_CLIENTS, prefix)) {
+  /** Restarts all members gracefully, one at a time, under load. */
+  public RollingRestart rollingRestart(String prefix) throws Exception {
+    try (ArrivalLoad load = new ArrivalLoad(system, Workload.Arrivals.CLIENTS, prefix)) {
       TimeUnit.NANOSECONDS.sleep(settledNanos - System.nanoTime());
       RollingRestart restart = RollingRestart.measure(system, load);
       settledNanos = System.nanoTime() + SETTLE_NANOS;
-      return restart.toLine();
+      return restart;
     }
   }
 
-  private Line failOver(String signal, String prefix) throws Exception {
+  /** Signals the leader under load, and returns the milliseconds until the next grant. */
+  public double failOver(String signal, String prefix) throws Exception {
     FailOver outage = new FailOver();
     try (LockSystem.Clients clients = system.open(FAIL_OVER_CLIENTS)) {
       RetryingClients load = new RetryingClients(clients, FAIL_OVER_CLIENTS, prefix, outage);
@@ -146,7 +101,7 @@ public final class Worker {
       system.kill(leader);
       system.restart(leader);
       settledNanos = System.nanoTime() + SETTLE_NANOS;
-      return Line.of("outage").with("millis", millis);
+      return millis;
     }
   }
 

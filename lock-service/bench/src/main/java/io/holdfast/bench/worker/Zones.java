@@ -1,6 +1,7 @@
 package io.holdfast.bench.worker;
 
 import java.io.IOException;
+import java.io.Serializable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /** Carries out the orders that concern the delays between a system's members. */
-final class Zones {
+public final class Zones {
   /** How long the clients run before the near follower fails. */
   private static final long FAILURE_LEAD_MILLIS = 200;
 
@@ -19,35 +20,38 @@ final class Zones {
     this.system = system;
   }
 
-  /** Sets the delay of all links, and perhaps a shorter one between the leader and a follower. */
-  Line arrange(Line order) throws Exception {
-    Duration delay = micros(order, "delay");
-    if (order.values().containsKey("near")) {
-      int leader = system.leader();
-      List<Long> pids = system.memberPids();
-      nearFollower = (leader + 1) % pids.size();
-      Map<Integer, Long> near =
-          Map.of(leader, pids.get(leader), nearFollower, pids.get(nearFollower));
-      system.proxy().setDelays(delay, micros(order, "near"), near);
-    } else {
-      system.proxy().setDelay(delay);
+  /** By how much the messages between members were delayed, one way. */
+  public record Delay(long p50Micros, long p99Micros) implements Serializable {}
+
+  /** Gives all links this delay, and forgets the delays that were achieved so far. */
+  public void arrange(Duration delay) throws IOException {
+    system.proxy().setDelay(delay);
+    forgetDelays();
+  }
+
+  /** The same, with a shorter delay between the leader and one follower. */
+  public void arrange(Duration delay, Duration nearDelay) throws Exception {
+    int leader = system.leader();
+    List<Long> pids = system.memberPids();
+    nearFollower = (leader + 1) % pids.size();
+    Map<Integer, Long> near =
+        Map.of(leader, pids.get(leader), nearFollower, pids.get(nearFollower));
+    system.proxy().setDelays(delay, nearDelay, near);
+    forgetDelays();
+  }
+
+  private void forgetDelays() {
+    system.proxy().takeNearDelays();
+    system.proxy().takeDelays();
+  }
+
+  /** The delay since the last call or arrangement, of the near link or of all others. */
+  public Delay takeDelay(boolean near) throws IOException {
+    Histogram micros = near ? system.proxy().takeNearDelays() : system.proxy().takeDelays();
+    if (micros.getTotalCount() == 0) {
+      throw new IOException("no message between the members passed through the proxy");
     }
-    return Line.of("arranged");
-  }
-
-  private static Duration micros(Line order, String name) {
-    return Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(order.number(name)));
-  }
-
-  /** The delays since the last such order, of the near link or of all others. */
-  Line takeDelays(Line order) {
-    Histogram near = system.proxy().takeNearDelays();
-    Histogram usual = system.takePeerDelays();
-    Histogram micros = Boolean.parseBoolean(order.text("near")) ? near : usual;
-    return Line.of("delay")
-        .with("messages", micros.getTotalCount())
-        .with("p50", micros.getValueAtPercentile(50))
-        .with("p99", micros.getValueAtPercentile(99));
+    return new Delay(micros.getValueAtPercentile(50), micros.getValueAtPercentile(99));
   }
 
   /** Stops the near follower, which is then as silent as a failed zone, and kills it in the end. */

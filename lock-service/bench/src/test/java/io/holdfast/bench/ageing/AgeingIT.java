@@ -11,6 +11,7 @@ import io.holdfast.bench.worker.BurstLoad;
 import io.holdfast.bench.worker.Members;
 import io.holdfast.bench.worker.RollingRestart;
 import io.holdfast.bench.worker.ServerCertificate;
+import io.holdfast.bench.worker.Setup;
 import io.holdfast.cli.cluster.Folders;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.JobPeriod;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -85,7 +87,8 @@ class AgeingIT {
       settings.add("snapshot.log-entries = " + scaled(200_000));
       settings.add("snapshot.entries-kept = " + scaled(20_000));
     }
-    system = Holdfast.startWithTls(DIRECTORY, settings, own);
+    Setup setup = Setup.DEFAULT.withSettings(settings.toArray(String[]::new));
+    system = Holdfast.start(DIRECTORY, setup, Optional.of(own));
   }
 
   /** The checkout's own launcher could start a build within this one. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RollingRestart;
+import io.holdfast.bench.worker.Zones;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -122,7 +123,7 @@ class ReportTest {
       results.add("baseline", column, measured(7_777, "refused"));
     }
     results.add(Contender.DELAYED_BASELINE.id(), "64x64", measured(7_777, ""));
-    results.peerDelay(Contender.DELAYED_BASELINE.id(), new Results.Delay(1, 1));
+    results.peerDelay(Contender.DELAYED_BASELINE.id(), new Zones.Delay(1, 1));
     results.warmUp("baseline", new WarmUp());
     results.addOutage("baseline", Signal.KILL, 7_777);
     results.addRestart("baseline", new RollingRestart(7_777, 1, 1, 0, "refused"));
@@ -171,7 +172,7 @@ class ReportTest {
   private void addInZones(String system, String column, long rate, long delayMicros) {
     results.add(system + "-zones-5", column, measured(rate, ""));
     results.addZoneFloor(
-        system + "-zones-5", column, new ZoneFloor(new Results.Delay(delayMicros, 99_000), 200));
+        system + "-zones-5", column, new ZoneFloor(new Zones.Delay(delayMicros, 99_000), 200));
   }
 
   @Test

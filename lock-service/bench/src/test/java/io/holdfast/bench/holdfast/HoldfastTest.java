@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
+import io.holdfast.bench.worker.Setup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -29,7 +30,8 @@ class HoldfastTest {
   void inZonesEvenTheFirstRequestsGoToTheLeader(@TempDir Path directory) throws Exception {
     ClassPathLauncher.install(directory);
 
-    try (Holdfast system = (Holdfast) new Holdfast.Factory().startInZones(directory, 3)) {
+    try (Holdfast system =
+        new Holdfast.Factory().start(directory, Setup.DEFAULT.with(Setup.Trait.IN_ZONES))) {
       long term;
       double forwarded;
       do {

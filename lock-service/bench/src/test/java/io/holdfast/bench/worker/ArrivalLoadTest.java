@@ -60,8 +60,7 @@ class ArrivalLoadTest {
       assertThat(restart.failedAcquires()).isEqualTo(1);
       assertThat(restart.failedReleases()).isZero();
       assertThat(restart.firstError()).contains("no leader");
-      assertThat(RollingRestart.fromLine(Line.decode(restart.toLine().encode())))
-          .isEqualTo(restart);
+      assertThat(OrdersTest.piped(restart)).isEqualTo(restart);
     }
   }
 

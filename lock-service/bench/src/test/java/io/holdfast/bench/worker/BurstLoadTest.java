@@ -75,7 +75,7 @@ class BurstLoadTest {
             Burst::jobsRun, Burst::repeats, Burst::failedHosts, Burst::lostLeases, Burst::elections)
         .containsExactly(9, 1, 2, 3, 4L);
     assertThat(burst.firstError()).contains("no leader");
-    assertThat(Burst.fromLine(Line.decode(burst.toLine().encode()))).isEqualTo(burst);
+    assertThat(OrdersTest.piped(burst)).isEqualTo(burst);
   }
 
   @Test
@@ -94,7 +94,9 @@ class BurstLoadTest {
   void realPeersRunASmallBurstOverTls(@TempDir Path directory) throws Exception {
     ClassPathLauncher.install(directory);
 
-    try (LockSystem system = new Holdfast.BurstsWithTls().start(directory)) {
+    Setup setup =
+        Setup.DEFAULT.with(Setup.Trait.CLIENT_TLS).withSettings("limit.share-percent = 100");
+    try (LockSystem system = new Holdfast.Factory().start(directory, setup)) {
       Burst burst = measure(system, 3);
 
       assertThat(burst.jobsRun()).as(burst.firstError()).isEqualTo(3);

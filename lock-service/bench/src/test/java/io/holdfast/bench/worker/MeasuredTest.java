@@ -25,10 +25,10 @@ class MeasuredTest {
   }
 
   @Test
-  void whatAWorkerSendsIsWhatItMeasured() {
+  void whatAWorkerSendsIsWhatItMeasured() throws Exception {
     Measured sent = slice(2, 2, 0.25, 3, "no = answer", 1_234, 56_789);
 
-    Measured read = Measured.fromLine(Line.decode(sent.toLine().encode()));
+    Object read = OrdersTest.piped(sent);
 
     assertThat(read).isEqualTo(sent);
   }

@@ -1,11 +1,16 @@
 package io.holdfast.bench.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OrdersTest {
@@ -29,5 +34,26 @@ class OrdersTest {
       Orders.end(parent.toHandle(), timeout);
       return lines.readLine();
     }
+  }
+
+  @Test
+  void aMessageThatCannotBeSentLeavesThePipeUsable() throws Exception {
+    ByteArrayOutputStream pipe = new ByteArrayOutputStream();
+    assertThatThrownBy(() -> Orders.write(pipe, List.of("a", new Object())))
+        .hasMessageContaining("java.lang.Object");
+    Orders.write(pipe, "first");
+    Orders.write(pipe, "second");
+
+    InputStream end = new ByteArrayInputStream(pipe.toByteArray());
+    assertThat(Orders.read(end)).contains("first");
+    assertThat(Orders.read(end)).contains("second");
+    assertThat(Orders.read(end)).isEmpty();
+  }
+
+  /** A message as the other end reads it. */
+  static Object piped(Object message) throws IOException {
+    ByteArrayOutputStream pipe = new ByteArrayOutputStream();
+    Orders.write(pipe, message);
+    return Orders.read(new ByteArrayInputStream(pipe.toByteArray())).orElseThrow();
   }
 }

@@ -16,6 +16,7 @@ import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.MemberProcesses;
 import io.holdfast.bench.worker.Members;
 import io.holdfast.bench.worker.ServerCertificate;
+import io.holdfast.bench.worker.Setup;
 import io.holdfast.chaos.rivals.etcd.EtcdDriver;
 import java.io.File;
 import java.io.IOException;
@@ -54,59 +55,19 @@ public record Etcd(
 
   private static final long PROBE_SECONDS = 2;
 
-  /** Starts it with etcd's defaults. */
+  /** Starts it with etcd's defaults, which limit no client. */
   public static final class Factory implements LockSystem.Factory {
     @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return Etcd.start(directory, MEMBERS, /* shortTimeouts= */ false, Optional.empty());
-    }
-
-    @Override
-    public LockSystem startInZones(Path directory, int members)
-        throws IOException, InterruptedException {
-      return Etcd.start(
-          directory, members, /* shortTimeouts= */ false, Optional.of(new DelayProxy()));
+    public LockSystem start(Path directory, Setup setup) throws Exception {
+      return Etcd.start(directory, setup);
     }
   }
 
-  /** Starts it with Holdfast's heartbeat interval and election timeout. */
-  public static final class ShortTimeouts implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return Etcd.start(directory, MEMBERS, /* shortTimeouts= */ true, Optional.empty());
-    }
-  }
-
-  /** Starts it with etcd's defaults, which limit no client. */
-  public static final class Bursts implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return new Etcd.Factory().start(directory);
-    }
-  }
-
-  /** As {@link Bursts}, with TLS for clients. */
-  public static final class BurstsWithTls implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws Exception {
-      Optional<ServerCertificate> tls = Optional.of(ServerCertificate.create(directory));
-      return Etcd.start(directory, MEMBERS, /* shortTimeouts= */ false, Optional.empty(), tls);
-    }
-  }
-
-  private static Etcd start(
-      Path directory, int size, boolean shortTimeouts, Optional<DelayProxy> delays)
-      throws IOException, InterruptedException {
-    return start(directory, size, shortTimeouts, delays, Optional.empty());
-  }
-
-  private static Etcd start(
-      Path directory,
-      int size,
-      boolean shortTimeouts,
-      Optional<DelayProxy> delays,
-      Optional<ServerCertificate> tls)
-      throws IOException, InterruptedException {
+  private static Etcd start(Path directory, Setup setup) throws Exception {
+    int size = setup.members();
+    boolean shortTimeouts = setup.has(Setup.Trait.SHORT_TIMEOUTS);
+    Optional<DelayProxy> delays = setup.newProxy();
+    Optional<ServerCertificate> tls = setup.newCertificate(directory);
     Etcd system =
         new Etcd(new Members(directory), Members.freePorts(size * 2), shortTimeouts, delays, tls);
     for (int member = 0; member < size; member++) {

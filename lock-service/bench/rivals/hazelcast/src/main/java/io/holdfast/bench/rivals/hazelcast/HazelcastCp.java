@@ -9,6 +9,7 @@ import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.MemberProcesses;
 import io.holdfast.bench.worker.Members;
+import io.holdfast.bench.worker.Setup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ public record HazelcastCp(Members members, List<Integer> ports) implements Membe
   /** Starts it. */
   public static final class Factory implements LockSystem.Factory {
     @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
+    public LockSystem start(Path directory, Setup setup) throws IOException, InterruptedException {
       System.setProperty("hazelcast.logging.type", "none");
       HazelcastCp system = new HazelcastCp(new Members(directory), Members.freePorts(MEMBERS));
       for (int member = 0; member < MEMBERS; member++) {

@@ -2,6 +2,7 @@ package io.holdfast.bench.rivals.postgres;
 
 import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
+import io.holdfast.bench.worker.Setup;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -32,7 +33,7 @@ public final class Postgres implements LockSystem {
   /** Starts one server, for advisory locks. */
   public static final class Advisory implements Factory {
     @Override
-    public LockSystem start(Path directory) throws Exception {
+    public LockSystem start(Path directory, Setup setup) throws Exception {
       return Postgres.start(directory, new AdvisoryLocks());
     }
   }
@@ -40,7 +41,7 @@ public final class Postgres implements LockSystem {
   /** Starts a primary and a synchronous standby, for a table of leases. */
   public static final class Leases implements Factory {
     @Override
-    public LockSystem start(Path directory) throws Exception {
+    public LockSystem start(Path directory, Setup setup) throws Exception {
       return Postgres.start(directory, new LeaseTable());
     }
   }

@@ -5,6 +5,7 @@ import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.MemberProcesses;
 import io.holdfast.bench.worker.Members;
+import io.holdfast.bench.worker.Setup;
 import io.holdfast.chaos.rivals.redis.RedissonDriver;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,7 @@ public record Redis(Members members, List<Integer> ports, boolean durable)
   /** Starts it with every write forced to the master's disk before it is answered. */
   public static final class Fsync implements Factory {
     @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
+    public LockSystem start(Path directory, Setup setup) throws IOException, InterruptedException {
       return Redis.start(directory, true);
     }
   }
@@ -36,7 +37,7 @@ public record Redis(Members members, List<Integer> ports, boolean durable)
   /** Starts it without any file. */
   public static final class Memory implements Factory {
     @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
+    public LockSystem start(Path directory, Setup setup) throws IOException, InterruptedException {
       return Redis.start(directory, false);
     }
   }

@@ -7,6 +7,7 @@ import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.MemberProcesses;
 import io.holdfast.bench.worker.Members;
 import io.holdfast.bench.worker.ServerCertificate;
+import io.holdfast.bench.worker.Setup;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.rivals.zookeeper.CuratorDriver;
 import io.holdfast.chaos.rivals.zookeeper.CuratorSession;
@@ -65,59 +66,19 @@ public record ZooKeeper(
   private static final List<String> SHORT_TIMEOUTS =
       List.of("tickTime=100", "initLimit=20", "syncLimit=3");
 
-  /** Starts it with the settings of ZooKeeper's guide. */
+  /** Starts it with the settings of ZooKeeper's guide, and no limit on connections. */
   public static final class Factory implements LockSystem.Factory {
     @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return ZooKeeper.start(directory, MEMBERS, /* shortTimeouts= */ false, Optional.empty());
-    }
-
-    @Override
-    public LockSystem startInZones(Path directory, int members)
-        throws IOException, InterruptedException {
-      return ZooKeeper.start(
-          directory, members, /* shortTimeouts= */ false, Optional.of(new DelayProxy()));
+    public LockSystem start(Path directory, Setup setup) throws Exception {
+      return ZooKeeper.start(directory, setup);
     }
   }
 
-  /** Starts it with Holdfast's heartbeat interval and shortest election timeout. */
-  public static final class ShortTimeouts implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return ZooKeeper.start(directory, MEMBERS, /* shortTimeouts= */ true, Optional.empty());
-    }
-  }
-
-  /** Starts it as {@link Factory} does, which limits no address's connections. */
-  public static final class Bursts implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return new ZooKeeper.Factory().start(directory);
-    }
-  }
-
-  /** As {@link Bursts}, with TLS for the hosts. */
-  public static final class BurstsWithTls implements LockSystem.Factory {
-    @Override
-    public LockSystem start(Path directory) throws Exception {
-      Optional<ServerCertificate> tls = Optional.of(ServerCertificate.create(directory));
-      return ZooKeeper.start(directory, MEMBERS, /* shortTimeouts= */ false, Optional.empty(), tls);
-    }
-  }
-
-  private static ZooKeeper start(
-      Path directory, int size, boolean shortTimeouts, Optional<DelayProxy> delays)
-      throws IOException, InterruptedException {
-    return start(directory, size, shortTimeouts, delays, Optional.empty());
-  }
-
-  private static ZooKeeper start(
-      Path directory,
-      int size,
-      boolean shortTimeouts,
-      Optional<DelayProxy> delays,
-      Optional<ServerCertificate> tls)
-      throws IOException, InterruptedException {
+  private static ZooKeeper start(Path directory, Setup setup) throws Exception {
+    int size = setup.members();
+    boolean shortTimeouts = setup.has(Setup.Trait.SHORT_TIMEOUTS);
+    Optional<DelayProxy> delays = setup.newProxy();
+    Optional<ServerCertificate> tls = setup.newCertificate(directory);
     List<Integer> ports = Members.freePorts(size * PORTS_EACH);
     ZooKeeper system = new ZooKeeper(new Members(directory), ports, shortTimeouts, delays, tls);
     for (int member = 0; member < size; member++) {
