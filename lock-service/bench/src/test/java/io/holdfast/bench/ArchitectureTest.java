@@ -32,6 +32,7 @@ class ArchitectureTest {
         .resideInAnyPackage(
             "io.holdfast.bench.worker",
             "io.holdfast.cli.cluster",
+            "io.holdfast.cli.load",
             "org.HdrHistogram",
             "org.jspecify.annotations",
             "java..")

@@ -1,38 +1,31 @@
 package io.holdfast.bench.worker;
 
 import io.holdfast.bench.worker.Windows.Activity;
+import io.holdfast.cli.load.Loop;
+import io.holdfast.cli.load.Timetable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open loop: acquires are due at random times with a fixed mean rate (a Poisson process),
- * however fast the system responds. Latency counts from the due time, and every acquire that was
- * due is made, so a stall shows in all acquires that it delays (no coordinated omission).
- *
- * <p>Each client has a lock of its own. A free client claims the next due time and sleeps until
- * then, so no dispatcher thread adds a hand-off to the latency.
+ * An open loop of {@link Timetable#poisson} arrivals, in which each client has a lock of its own.
+ * It times the acquires, and makes every one that was due.
  */
 public final class ArrivalLoad implements AutoCloseable {
-  /** Gives every system the same due times. */
-  private static final long SEED = 1;
-
   /** Lets the clients' threads start before the first acquire is due. */
-  private static final long LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final Duration LEAD = Duration.ofMillis(20);
 
   private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long BACKLOG_SECONDS_MAX = 120;
@@ -64,12 +57,29 @@ public final class ArrivalLoad implements AutoCloseable {
 
   /** Makes acquires due while the activity runs, and then waits for the last of them. */
   Outcome measure(int perSecond, Activity activity) throws Exception {
-    Run run = new Run(perSecond);
-    Windows windows = new Windows(run.latencies, system::memberPids);
-    Measured measured = windows.around(() -> run.during(activity));
-    String first = run.firstError.get();
-    Measured errors = Measured.errors(run.errors.sum(), first == null ? "" : first);
-    return new Outcome(measured.plus(errors), run.failedAcquires.sum());
+    Recorder latencies = new Recorder(Measured.SIGNIFICANT_DIGITS);
+    LongAdder failedAcquires = new LongAdder();
+    List<Loop.Caller> callers =
+        clients.stream()
+            .<Loop.Caller>map(client -> due -> client.pair(due, latencies, failedAcquires))
+            .toList();
+    Loop loop = new Loop(Timetable.poisson(perSecond, LEAD));
+    Measured measured =
+        new Windows(latencies, system::memberPids).around(() -> run(loop, callers, activity));
+    return new Outcome(measured.plus(Measured.errorsOf(loop)), failedAcquires.sum());
+  }
+
+  private void run(Loop loop, List<Loop.Caller> callers, Activity activity) throws Exception {
+    loop.start(callers, threads);
+    try {
+      TimeUnit.NANOSECONDS.sleep(LEAD.toNanos());
+      activity.run();
+    } finally {
+      loop.end();
+    }
+    if (loop.awaitEnd(Duration.ofSeconds(BACKLOG_SECONDS_MAX)) > 0) {
+      throw new IOException("acquires are still pending after " + BACKLOG_SECONDS_MAX + " s");
+    }
   }
 
   private static void await(List<Future<Boolean>> tasks) throws Exception {
@@ -89,78 +99,6 @@ public final class ArrivalLoad implements AutoCloseable {
   public void close() throws IOException {
     threads.shutdownNow();
     connections.close();
-  }
-
-  private final class Run {
-    private final Recorder latencies = new Recorder(Measured.SIGNIFICANT_DIGITS);
-    private final LongAdder errors = new LongAdder();
-    private final LongAdder failedAcquires = new LongAdder();
-    private final AtomicReference<@Nullable String> firstError = new AtomicReference<>();
-    private final CountDownLatch ended = new CountDownLatch(1);
-    private final Random random = new Random(SEED);
-    private final double meanGapNanos;
-    private long lastDueNanos;
-    private volatile long endNanos;
-
-    Run(int perSecond) {
-      this.meanGapNanos = 1e9 / perSecond;
-    }
-
-    void during(Activity activity) throws Exception {
-      begin();
-      List<Future<Boolean>> loops =
-          clients.stream().map(client -> threads.submit(() -> serve(client))).toList();
-      try {
-        TimeUnit.NANOSECONDS.sleep(LEAD_NANOS);
-        activity.run();
-      } finally {
-        endNanos = System.nanoTime();
-        ended.countDown();
-      }
-      await(loops);
-    }
-
-    private synchronized void begin() {
-      lastDueNanos = System.nanoTime() + LEAD_NANOS;
-    }
-
-    private synchronized long claimDueNanos() {
-      lastDueNanos += (long) (random.nextExponential() * meanGapNanos);
-      return lastDueNanos;
-    }
-
-    private boolean serve(Client client) throws Exception {
-      while (true) {
-        long dueNanos = claimDueNanos();
-        if (ended.await(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
-            && dueNanos - endNanos > 0) {
-          return true;
-        }
-        LockClient lock = client.lock();
-        try {
-          acquire(lock, dueNanos);
-          LockSupport.parkNanos(HOLD_NANOS);
-          lock.release();
-        } catch (InterruptedException closed) {
-          throw closed;
-        } catch (Exception failure) {
-          errors.increment();
-          firstError.compareAndSet(null, String.valueOf(failure));
-          client.abandonLock();
-        }
-      }
-    }
-
-    private void acquire(LockClient lock, long dueNanos) throws Exception {
-      try {
-        lock.acquire();
-      } catch (Exception failure) {
-        failedAcquires.increment();
-        throw failure;
-      } finally {
-        latencies.recordValue(Math.max(1, (System.nanoTime() - dueNanos) / 1_000));
-      }
-    }
   }
 
   /** Used by one thread at a time. */
@@ -189,10 +127,31 @@ public final class ArrivalLoad implements AutoCloseable {
       return lock;
     }
 
-    /** A call that failed may have left the lock held, so the client continues with another. */
-    void abandonLock() {
-      abandonedLocks++;
-      lock = null;
+    void pair(long dueNanos, Recorder latencies, LongAdder failedAcquires) throws Exception {
+      try {
+        LockClient held = acquire(dueNanos, latencies, failedAcquires);
+        LockSupport.parkNanos(HOLD_NANOS);
+        held.release();
+      } catch (Exception failure) {
+        // The call may have left the lock held, so the client continues with another.
+        abandonedLocks++;
+        lock = null;
+        throw failure;
+      }
+    }
+
+    private LockClient acquire(long dueNanos, Recorder latencies, LongAdder failures)
+        throws Exception {
+      try {
+        LockClient wanted = lock();
+        wanted.acquire();
+        return wanted;
+      } catch (Exception failure) {
+        failures.increment();
+        throw failure;
+      } finally {
+        latencies.recordValue(Loop.microsSince(dueNanos));
+      }
     }
   }
 }

@@ -1,13 +1,16 @@
 package io.holdfast.bench.worker;
 
+import io.holdfast.cli.load.Loop;
+import io.holdfast.cli.load.Timetable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
@@ -20,21 +23,15 @@ public final class LockLoad implements AutoCloseable {
   private static final long PAUSE_AFTER_ERROR_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long CHECKED_HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long CHECKED_MILLIS_MIN = 100;
-  private static final long END_PATIENCE_MILLIS = 60_000;
+  private static final Duration END_TIMEOUT = Duration.ofMinutes(1);
 
   private final LockSystem system;
   private final LockSystem.Clients clients;
   private final Recorder latencies = new Recorder(Measured.SIGNIFICANT_DIGITS);
   private final Exclusion exclusion = new Exclusion();
-  private final LongAdder errors = new LongAdder();
-  private final AtomicReference<@Nullable String> firstError = new AtomicReference<>();
-  private final List<Thread> threads = new ArrayList<>();
-
-  /** On a machine that the first clients already load, starting the others can take minutes. */
-  private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
-
+  private final Loop loop = new Loop(Timetable.CLOSED);
+  private final ExecutorService threads = Executors.newCachedThreadPool();
   private volatile long holdNanos;
-  private volatile boolean ending;
 
   /**
    * Opens the clients and begins.
@@ -46,13 +43,13 @@ public final class LockLoad implements AutoCloseable {
       throws Exception {
     this.system = system;
     this.clients = system.open(count);
+    List<Loop.Caller> callers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       String lock = prefix + (i % locks);
       LockClient client = cached ? clients.cachedClient(i, lock) : clients.client(i, lock);
-      threads.add(new Thread(() -> loop(client, lock), "client-" + i));
+      callers.add(caller(client, lock));
     }
-    threads.forEach(Thread::start);
-    started.complete(null);
+    loop.start(callers, threads);
   }
 
   /**
@@ -70,10 +67,7 @@ public final class LockLoad implements AutoCloseable {
     Windows windows = new Windows(latencies, system::memberPids);
     Measured measured = windows.measure(seconds, extra);
     holdLocks(CHECKED_MILLIS_MIN - halfMillis);
-    String first = firstError.get();
-    return measured
-        .plus(Measured.errors(errors.sum(), first == null ? "" : first))
-        .withOverlaps(exclusion.overlaps());
+    return measured.plus(Measured.errorsOf(loop)).withOverlaps(exclusion.overlaps());
   }
 
   private void holdLocks(long millis) throws InterruptedException {
@@ -84,12 +78,10 @@ public final class LockLoad implements AutoCloseable {
     }
   }
 
-  private void loop(LockClient client, String lock) {
+  private Loop.Caller caller(LockClient client, String lock) {
     AtomicReference<@Nullable Object> holder = exclusion.holderOf(lock);
     AtomicLong highestToken = exclusion.highestTokenOf(lock);
-    started.join();
-    while (!ending) {
-      long began = System.nanoTime();
+    return dueNanos -> {
       try {
         client.acquire();
         exclusion.pass(holder, client, holdNanos);
@@ -97,28 +89,23 @@ public final class LockLoad implements AutoCloseable {
           exclusion.pass(highestToken, client.token());
         }
         client.release();
-        latencies.recordValue(Math.max(1, (System.nanoTime() - began) / 1_000));
+        latencies.recordValue(Loop.microsSince(dueNanos));
       } catch (Exception failure) {
-        errors.increment();
-        firstError.compareAndSet(null, String.valueOf(failure));
         LockSupport.parkNanos(PAUSE_AFTER_ERROR_NANOS);
+        throw failure;
       }
-    }
+    };
   }
 
   /** Ends the loops, then the clients. A loop that waits for ever is interrupted in the end. */
   @Override
   public void close() throws IOException {
-    ending = true;
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(END_PATIENCE_MILLIS);
     try {
-      for (Thread thread : threads) {
-        TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
-        thread.interrupt();
-      }
+      loop.awaitEnd(END_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    threads.shutdownNow();
     clients.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.bench.worker;
 
+import io.holdfast.cli.load.Loop;
 import java.io.Serializable;
 import org.HdrHistogram.Histogram;
 
@@ -32,9 +33,11 @@ public record Measured(
     return new Measured(0, 0, new Histogram(SIGNIFICANT_DIGITS), 0, 0, 0, 0, "", 0);
   }
 
-  /** Only errors, to be added to what was measured. */
-  static Measured errors(long errors, String firstError) {
-    return new Measured(0, 0, new Histogram(SIGNIFICANT_DIGITS), 0, 0, 0, errors, firstError, 0);
+  /** Only the errors of a loop, to be added to what was measured. */
+  static Measured errorsOf(Loop loop) {
+    long errors = loop.errors();
+    String first = loop.firstError().map(Throwable::toString).orElse("");
+    return new Measured(0, 0, new Histogram(SIGNIFICANT_DIGITS), 0, 0, 0, errors, first, 0);
   }
 
   /** The same with so many overlapping grants. */

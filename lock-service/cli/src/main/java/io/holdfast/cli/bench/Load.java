@@ -1,5 +1,7 @@
 package io.holdfast.cli.bench;
 
+import io.holdfast.cli.load.Loop;
+import io.holdfast.cli.load.Timetable;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import java.time.Duration;
@@ -8,26 +10,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Callers that acquire a lock, release it and begin again: as soon as the service has answered
- * (closed loop), or when the next pair is due at a given rate (open loop). In an open loop the
- * latency counts from when a pair was due, so that a stall shows in every pair that it delayed
- * instead of thinning out the load.
- */
+/** A {@link Loop} of the Java client's asynchronous calls, measured second by second. */
 public final class Load {
   private static final int SIGNIFICANT_DIGITS = 3;
   private static final long LATENCY_MICROS_MAX = TimeUnit.DAYS.toMicros(1);
@@ -43,26 +36,14 @@ public final class Load {
   private final Recorder latencies = new Recorder(LATENCY_MICROS_MAX, SIGNIFICANT_DIGITS);
 
   private final List<Second> course = new ArrayList<>();
-  private final ScheduledExecutorService clock =
-      Executors.newSingleThreadScheduledExecutor(Load::clockThread);
-
-  /** Null in a closed loop. */
-  private final @Nullable Timetable timetable;
-
+  private final Loop loop;
   private final String payload;
-  private final LongAdder errors = new LongAdder();
+
   private final LongAdder violations = new LongAdder();
   private final AtomicLong lastGrantNanos = new AtomicLong();
   private final AtomicLong longestGapNanos = new AtomicLong();
-  private volatile long startNanos;
-  private volatile boolean ending;
-  private volatile @Nullable String firstError;
   private volatile @Nullable String firstViolation;
 
-  /** Pairs under way, and one for as long as new ones may begin. */
-  private final AtomicInteger underWay = new AtomicInteger(1);
-
-  private final CountDownLatch quiet = new CountDownLatch(1);
   private final CountDownLatch finished = new CountDownLatch(1);
 
   /**
@@ -141,8 +122,10 @@ public final class Load {
    */
   public Load(Plan plan, Supplier<HoldfastClient> newClient) {
     this.plan = plan;
-    this.timetable =
-        plan.pairsPerSecond().isEmpty() ? null : new Timetable(plan.pairsPerSecond().getAsDouble());
+    OptionalDouble rate = plan.pairsPerSecond();
+    this.loop =
+        new Loop(
+            rate.isEmpty() ? Timetable.CLOSED : Timetable.even(rate.getAsDouble(), plan.callers()));
     this.payload = "x".repeat(plan.payloadBytes());
     for (int i = 0; i < plan.connections(); i++) {
       clients.add(newClient.get());
@@ -164,10 +147,7 @@ public final class Load {
   /** Runs the load to its end. */
   public Outcome run(Progress progress) throws InterruptedException {
     try {
-      startNanos = System.nanoTime();
-      for (int first = 0; first < plan.callers(); first++) {
-        next(first);
-      }
+      loop.start(IntStream.range(0, plan.callers()).mapToObj(this::caller).toList());
       if (finished.await(plan.warmUp().toMillis(), TimeUnit.MILLISECONDS)) {
         throw new IllegalStateException("the benchmark was stopped during warm-up");
       }
@@ -179,15 +159,10 @@ public final class Load {
       double seconds = (System.nanoTime() - began) / 1e9;
       progress.countingEnds();
       Outcome outcome = outcome(seconds);
-      ending = true;
-      clock.shutdownNow();
-      pairEnded();
-      return quiet.await(PATIENCE_SECONDS, TimeUnit.SECONDS)
-          ? outcome
-          : outcome.withoutEnd(underWay.get());
+      int waiting = loop.awaitEnd(Duration.ofSeconds(PATIENCE_SECONDS));
+      return waiting == 0 ? outcome : outcome.withoutEnd(waiting);
     } finally {
-      ending = true;
-      clock.shutdownNow();
+      loop.end();
       clients.forEach(HoldfastClient::close);
     }
   }
@@ -230,62 +205,23 @@ public final class Load {
         all.getTotalCount(),
         all,
         List.copyOf(course),
-        errors.sum(),
-        Optional.ofNullable(firstError),
+        loop.errors(),
+        loop.firstError().map(it -> it.getClass().getSimpleName() + ": " + it.getMessage()),
         violations.sum(),
         Optional.ofNullable(firstViolation),
         longestGapNanos.get() / 1e6);
   }
 
-  /**
-   * Begins a pair when it is due. That is in the past if the service kept its caller waiting.
-   *
-   * @param number of the pair; the callers take the numbers in turn
-   */
-  private void next(long number) {
-    long now = System.nanoTime();
-    long dueNanos = timetable == null ? now : startNanos + timetable.dueNanos(number);
-    long wait = dueNanos - now;
-    if (wait <= 0) {
-      pair(number, dueNanos);
-      return;
-    }
-    try {
-      var unused = clock.schedule(() -> pair(number, dueNanos), wait, TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException ended) {
-      // The load is over, and this caller does not begin again.
-    }
-  }
-
-  private void pairEnded() {
-    if (underWay.decrementAndGet() == 0) {
-      quiet.countDown();
-    }
-  }
-
-  private void pair(long number, long dueNanos) {
-    underWay.incrementAndGet();
-    if (ending) {
-      pairEnded();
-      return;
-    }
-    int caller = (int) (number % plan.callers());
-    HoldfastClient client = clients.get(caller % clients.size());
-    String name = plan.prefix() + (caller % plan.locks());
-    CompletableFuture<Void> pair =
-        client.lock(name).acquireAsync().thenCompose(this::publish).thenCompose(this::release);
-    var unused =
-        pair.whenComplete(
-            (done, failure) -> {
-              long now = System.nanoTime();
-              if (failure == null) {
-                count(now - dueNanos);
-              } else {
-                fail(failure);
-              }
-              next(number + plan.callers());
-              pairEnded();
-            });
+  private Loop.AsyncCaller caller(int number) {
+    HoldfastClient client = clients.get(number % clients.size());
+    String name = plan.prefix() + (number % plan.locks());
+    return dueNanos ->
+        client
+            .lock(name)
+            .acquireAsync()
+            .thenCompose(this::publish)
+            .thenCompose(this::release)
+            .thenRun(() -> count(dueNanos));
   }
 
   private CompletableFuture<Lease> publish(Lease lease) {
@@ -308,22 +244,8 @@ public final class Load {
     }
   }
 
-  private void count(long nanos) {
-    latencies.recordValue(Math.max(1, Math.min(nanos / 1_000, LATENCY_MICROS_MAX)));
-  }
-
-  private void fail(Throwable failure) {
-    errors.increment();
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (firstError == null) {
-      firstError = cause.getClass().getSimpleName() + ": " + cause.getMessage();
-    }
-  }
-
-  private static Thread clockThread(Runnable work) {
-    Thread thread = new Thread(work, "holdfast-bench-clock");
-    thread.setDaemon(true);
-    return thread;
+  private void count(long dueNanos) {
+    latencies.recordValue(Math.min(Loop.microsSince(dueNanos), LATENCY_MICROS_MAX));
   }
 
   private void violate(String what) {

@@ -1,4 +1,4 @@
-package io.holdfast.cli.bench;
+package io.holdfast.cli.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,19 +12,19 @@ class TimetableTest {
 
   @Test
   void pairsWithinHalfAMillisecondAreDueTogetherAndNeverAfterTheirExactTime() {
-    Timetable timetable = new Timetable(5_000);
+    Timetable timetable = Timetable.even(5_000, 2);
 
-    assertThat(LongStream.range(0, 6).map(timetable::dueNanos))
+    assertThat(LongStream.range(0, 6).map(pair -> timetable.nextNanos((int) pair % 2, 0)))
         .containsExactly(0L, 0L, 0L, 500_000L, 500_000L, 1_000_000L);
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 7, 7_501, 1_000_000})
   void theRateIsStillExactAfterADay(long rate) {
-    Timetable timetable = new Timetable(rate);
+
     long day = 86_400;
 
-    assertThat(timetable.dueNanos(day * rate - 1)).isLessThan(day * SECOND_NANOS);
-    assertThat(timetable.dueNanos(day * rate)).isEqualTo(day * SECOND_NANOS);
+    assertThat(Timetable.evenNanos(day * rate - 1, (double) rate)).isLessThan(day * SECOND_NANOS);
+    assertThat(Timetable.evenNanos(day * rate, (double) rate)).isEqualTo(day * SECOND_NANOS);
   }
 }
