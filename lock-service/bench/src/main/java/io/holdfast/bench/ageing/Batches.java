@@ -23,8 +23,10 @@ final class Batches {
   private final HoldfastClient client;
   private long names;
 
-  Batches(HoldfastClient client) {
+  /** Continues after so many names. */
+  Batches(HoldfastClient client, long names) {
     this.client = client;
+    this.names = names;
   }
 
   /** The number of names used so far. */

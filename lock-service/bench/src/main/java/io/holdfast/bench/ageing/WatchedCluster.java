@@ -5,99 +5,65 @@ import static io.holdfast.bench.worker.LockSystem.MEMBERS;
 import io.holdfast.bench.holdfast.Holdfast;
 import io.holdfast.bench.scale.PeerLogs;
 import io.holdfast.bench.scale.PeerUsage;
-import io.holdfast.bench.worker.LockLoad;
-import io.holdfast.bench.worker.Measured;
-import io.holdfast.bench.worker.Setup;
-import io.holdfast.cli.cluster.ChildProcess;
+import io.holdfast.bench.worker.Figure;
+import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.io.Serializable;
 import java.util.List;
-import java.util.Optional;
 
 /**
- * Three peers with the launcher's defaults, whose throughput, elections and pauses are recorded.
+ * The worker's side of the part {@code ageing}: it fills a cluster, and counts its elections and
+ * pauses from one moment on.
  */
-final class WatchedCluster implements AutoCloseable {
-  private static final int CLIENTS = 64;
+public record WatchedCluster(long firstTerm, PeerLogs logs) implements Serializable {
+  /** A third of the shortest default election timeout. */
+  private static final int PAUSE_MILLIS_MAX = 100;
 
-  private final Holdfast system;
-  private final int[] ignoredLines = new int[MEMBERS];
-  private long firstTerm;
-  private Measured pairs = Measured.nothing();
-
-  WatchedCluster(Path directory) throws IOException, InterruptedException {
-    system =
-        Holdfast.start(
-            directory,
-            Setup.DEFAULT.withSettings("log.level = debug").withJvmOptions("-Xlog:gc"),
-            Optional.empty());
-  }
-
-  HoldfastClient newClient() {
-    return system.clientBuilder().build();
-  }
-
-  /** Lets clients acquire and release a lock each. Their first second is not measured. */
-  void load(int seconds) throws Exception {
-    try (LockLoad load = new LockLoad(system, CLIENTS, CLIENTS, "orders/pairs-", false)) {
-      pairs = pairs.plus(load.measure(1, seconds, 0));
-    }
-    if (pairs.errors() > 0 || pairs.overlaps() > 0) {
-      throw new IllegalStateException(
-          pairs.overlaps()
-              + " grants overlapped, and "
-              + pairs.errors()
-              + " calls failed: "
-              + pairs.firstError());
+  /** Locks and frees batches of names after those that were used, and returns the new count. */
+  public static long useNames(LockSystem system, long used, int batches)
+      throws InterruptedException {
+    try (HoldfastClient client = ((Holdfast) system).clientBuilder().build()) {
+      Batches source = new Batches(client, used);
+      for (int batch = 0; batch < batches; batch++) {
+        source.run();
+      }
+      return source.names();
     }
   }
 
-  /** Discards what was recorded so far. */
-  void endWarmUp() throws IOException, InterruptedException {
-    pairs = Measured.nothing();
-    firstTerm = system.term();
-    for (int member = 0; member < MEMBERS; member++) {
-      ignoredLines[member] = logLines(member).size();
-    }
+  /** The number of locks that the state remembers. */
+  public static long locks(LockSystem system) throws InterruptedException {
+    return ((Holdfast) system).metric(0, "holdfast_peer_locks");
   }
 
-  long locks() throws InterruptedException {
-    return system.metric(0, "holdfast_peer_locks");
+  /** Begins to watch. */
+  public static WatchedCluster of(LockSystem system) throws Exception {
+    return new WatchedCluster(system.term(), PeerLogs.mark((Holdfast) system));
   }
 
-  double backgroundCores() {
-    return pairs.otherCores();
-  }
-
-  Outcome outcome() throws IOException, InterruptedException {
-    StringBuilder logs = new StringBuilder();
+  /** What has happened since. Pauses and memory are the worst of the peers. */
+  public List<Figure> figures(LockSystem system) throws Exception {
+    Holdfast peers = (Holdfast) system;
     long resident = 0;
     for (int member = 0; member < MEMBERS; member++) {
-      logLines(member).stream()
-          .skip(ignoredLines[member])
-          .forEach(line -> logs.append(line).append('\n'));
-      resident = Math.max(resident, new PeerUsage(system.process(member)).peakResidentBytes());
+      resident = Math.max(resident, new PeerUsage(peers.process(member)).peakResidentBytes());
     }
-    double pause = PeerLogs.longestPauseMillis(logs.toString());
-    if (pause == 0) {
-      throw new IllegalStateException("the peers logged no garbage collection");
-    }
-    return new Outcome(
-        locks(),
-        pairs.perSecond(),
-        system.term() - firstTerm,
-        pause,
-        PeerLogs.longestTurnMillis(logs.toString()),
-        resident);
+    return figures(locks(system), system.term() - firstTerm, logs.read(peers), resident);
   }
 
-  private List<String> logLines(int member) throws IOException {
-    return ChildProcess.logLines(system.process(member).plan().logFile());
-  }
-
-  @Override
-  public void close() {
-    system.close();
+  static List<Figure> figures(long locks, long elections, String log, long residentBytes)
+      throws IOException {
+    double pauseMillis = PeerLogs.longestPauseMillis(log);
+    if (pauseMillis == 0) {
+      throw new IOException("the peers logged no garbage collection");
+    }
+    return List.of(
+        Figure.of("locks", (double) locks),
+        Figure.of("elections", (double) elections).atMost(0),
+        Figure.of("longest GC pause, ms", pauseMillis).atMost(PAUSE_MILLIS_MAX),
+        Figure.of("longest loop iteration, ms", (double) PeerLogs.longestTurnMillis(log))
+            .atMost(PAUSE_MILLIS_MAX),
+        Figure.of("peak resident memory, MB", residentBytes / 1e6));
   }
 }

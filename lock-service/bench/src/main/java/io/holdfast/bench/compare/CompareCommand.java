@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
           + " a fixed rate, and measure each from its due time.",
       "",
       "Exit codes: 0 done, 1 a system failed or granted a lock twice, 2 usage,"
-          + " 3 slower than the baseline.",
+          + " 3 slower than the baseline, or a target of 'ageing' or 'links' is missed.",
       "",
       "Examples:",
       "  holdfast compare --systems holdfast,zookeeper --rounds 3",
@@ -42,6 +42,7 @@ import picocli.CommandLine.Spec;
       "  holdfast compare --systems holdfast --baseline ../last-release --rounds 9",
       "  holdfast compare --parts zones --peers 3,5 --delays 1,10",
       "  holdfast compare --parts burst --systems holdfast,etcd --burst-hosts 500",
+      "  holdfast compare --parts links --systems holdfast,etcd --link-kilobits 1000",
       "  holdfast compare --full --out results"
     })
 public final class CompareCommand implements Callable<Integer> {
@@ -80,6 +81,9 @@ public final class CompareCommand implements Callable<Integer> {
       throw new IOException("CPU time is read from /proc, which this system does not have");
     }
     Plan plan = plan();
+    if (plan.parts().contains(Part.LINKS) && !System.getProperty("user.name").equals("root")) {
+      throw check().refusal("the part links needs root for its network namespaces");
+    }
     Results results = new Results();
     List<Contender> contenders = systems.available(results, check());
     Programs programs = systems.programs();
@@ -105,7 +109,7 @@ public final class CompareCommand implements Callable<Integer> {
     if (!turns.isClean()) {
       return 1;
     }
-    return report.losses().isEmpty() ? 0 : EXIT_SLOWER;
+    return report.losses().isEmpty() && report.misses().isEmpty() ? 0 : EXIT_SLOWER;
   }
 
   Plan plan() {
@@ -139,8 +143,13 @@ public final class CompareCommand implements Callable<Integer> {
   }
 
   /** Runs at the end of this process, however it ends. */
-  private static void clean(Turns turns, Path directory) {
+  private void clean(Turns turns, Path directory) {
     turns.close();
+    try {
+      files.keepLogs(directory);
+    } catch (IOException e) {
+      System.err.println("the logs could not be copied: " + e);
+    }
     try {
       Folders.delete(directory);
     } catch (IOException e) {

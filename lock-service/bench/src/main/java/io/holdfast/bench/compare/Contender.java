@@ -27,6 +27,13 @@ record Contender(
   /** All clients have one address here, which would count as one client. */
   private static final Setup NO_SHARES = Setup.DEFAULT.withSettings("limit.share-percent = 100");
 
+  /** Holdfast's peers log their pauses. */
+  private static final Setup WATCHED =
+      Setup.DEFAULT.withSettings("log.level = debug").withJvmOptions("-Xlog:gc");
+
+  private static final Setup LARGE_STATE =
+      WATCHED.withSettings("limit.share-percent = 100").withJvmOptions("-Xmx4g");
+
   /** Holdfast comes first, next to the systems most like it. */
   static final List<Contender> ALL =
       List.of(
@@ -118,6 +125,8 @@ record Contender(
               .withSettings("limit.locks = 100000000")
               .withJvmOptions("-Xmx4g", "-XX:+UseG1GC"));
 
+  static final Contender AGED = HOLDFAST.variant("aged", "aged", WATCHED);
+  static final Contender UNAGED = HOLDFAST.variant("new", "new", WATCHED);
   static final Contender DELAYED_BASELINE =
       BASELINE.variant("delay", "default gather-micros", DELAY);
 
@@ -158,6 +167,30 @@ record Contender(
         .toList();
   }
 
+  static Contender withSessions(int count) {
+    Setup setup = LARGE_STATE.withSettings("limit.sessions = " + (count + 1_000L));
+    return HOLDFAST.variant("sessions", "many sessions", setup.withJvmOptions("-XX:+UseSerialGC"));
+  }
+
+  static Contender withLocks(int count) {
+    Setup setup = LARGE_STATE.withSettings("limit.locks = " + (count + 10_000L));
+    return HOLDFAST.variant("locks", "many locks", setup.withJvmOptions("-XX:+UseG1GC"));
+  }
+
+  /** Holdfast or etcd with one follower behind a link. No client library takes part. */
+  Contender over(Setup.LinkShape link) {
+    return new Contender(
+        id + "-link-" + link.kilobits() + "-" + link.delayMillis(),
+        title + ", " + Table.whole(link.kilobits()) + " kbit/s, " + link.delayMillis() + " ms",
+        durability,
+        "io.holdfast.bench.links."
+            + (isOf(HOLDFAST) ? "LinkedHoldfast" : "LinkedEtcd")
+            + "$Factory",
+        false,
+        Requirement.nothing(),
+        setup.over(link));
+  }
+
   Contender forBursts(boolean tls) {
     return tls
         ? variant("burst-tls", "burst with TLS", NO_SHARES.with(Trait.CLIENT_TLS))
@@ -177,7 +210,7 @@ record Contender(
             Stream.of(
                 ALL,
                 SHORT_TIMEOUTS,
-                List.of(BASELINE, FIVE_PEERS, LARGE),
+                List.of(BASELINE, FIVE_PEERS, LARGE, AGED, UNAGED),
                 DELAYED,
                 inBursts(/* tls= */ false),
                 inBursts(/* tls= */ true)),

@@ -4,6 +4,7 @@ import io.holdfast.server.storage.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -27,6 +28,12 @@ final class FileOptions {
       description = "Directory for temporary data, on the disk to measure (default: /var/tmp).")
   private @Nullable Path data;
 
+  @Option(
+      names = "--logs",
+      paramLabel = "DIR",
+      description = "Copy the logs of the members and clients to this folder.")
+  private @Nullable Path logs;
+
   Path dataRoot() throws IOException {
     if (data != null) {
       return Files.createDirectories(data);
@@ -48,6 +55,20 @@ final class FileOptions {
     }
     if (markdown != null) {
       DurableFile.writeOutput(markdown, report.markdown());
+    }
+  }
+
+  /** Runs before the data is deleted. */
+  void keepLogs(Path directory) throws IOException {
+    if (logs == null) {
+      return;
+    }
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path log : files.filter(it -> it.toString().endsWith(".log")).toList()) {
+        Path copy = logs.resolve(directory.getParent().relativize(log));
+        Files.createDirectories(copy.getParent());
+        Files.copy(log, copy);
+      }
     }
   }
 }

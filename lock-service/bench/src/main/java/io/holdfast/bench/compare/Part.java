@@ -1,6 +1,8 @@
 package io.holdfast.bench.compare;
 
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -19,7 +21,15 @@ enum Part {
   DELAY,
   ZONES,
   HELD_LOCKS,
-  BURST;
+  BURST,
+  AGEING,
+  SCALE,
+  LINKS;
+
+  /** These need a quiet machine, much memory or root, so {@code --full} leaves them out. */
+  static EnumSet<Part> onRequest() {
+    return EnumSet.of(BURST, AGEING, SCALE, LINKS);
+  }
 
   static Part parse(String id) {
     return Arrays.stream(values())
@@ -30,6 +40,28 @@ enum Part {
 
   static String ids() {
     return Arrays.stream(values()).map(Part::id).collect(Collectors.joining(", "));
+  }
+
+  /** The systems of which {@code --systems} must name one for this part; empty if any will do. */
+  List<String> onlyFor() {
+    return switch (this) {
+      case ZONES, BURST -> List.of("holdfast", "zookeeper", "etcd");
+      case AGEING, SCALE -> List.of("holdfast");
+      case LINKS -> List.of("holdfast", "holdfast-secured", "etcd");
+      case COLD,
+          COLD_ARRIVALS,
+          THROUGHPUT,
+          ARRIVALS,
+          CACHED,
+          CLIENTS,
+          PEERS,
+          FAILOVER,
+          RESTART,
+          TIMEOUTS,
+          DELAY,
+          HELD_LOCKS ->
+          List.of();
+    };
   }
 
   String id() {

@@ -1,5 +1,6 @@
 package io.holdfast.bench.compare;
 
+import io.holdfast.bench.worker.Setup;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -21,8 +22,13 @@ record Plan(
     List<Load> coldArrivals,
     ZonePlan zones,
     BurstPlan bursts,
+    Scale scale,
+    List<Setup.LinkShape> links,
     Trials trials,
     Timing timing) {
+
+  /** The sizes of the two states of the part {@code scale}; 0 leaves one out. */
+  record Scale(int sessions, int locks) {}
 
   /**
    * How often each system is started or disturbed.

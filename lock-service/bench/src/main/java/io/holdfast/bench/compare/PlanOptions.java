@@ -1,5 +1,6 @@
 package io.holdfast.bench.compare;
 
+import io.holdfast.bench.worker.Setup;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -33,7 +34,8 @@ final class PlanOptions {
 
   @Option(
       names = "--full",
-      description = "Measure all parts, but burst only if one of its options is given.")
+      description =
+          "Measure all parts except ageing, scale and links; burst only if one of its options is given.")
   private boolean full;
 
   @Option(
@@ -103,18 +105,48 @@ final class PlanOptions {
       description = "Points of the part 'held-locks' (default: ${DEFAULT-VALUE}).")
   private List<Integer> heldLocks = new ArrayList<>();
 
+  @Option(
+      names = "--scale-sessions",
+      paramLabel = "N",
+      defaultValue = "100000",
+      description =
+          "Sessions in the part 'scale'; 0 for no such state (default: ${DEFAULT-VALUE}).")
+  private int scaleSessions;
+
+  @Option(
+      names = "--scale-locks",
+      paramLabel = "N",
+      defaultValue = "1000000",
+      description = "The same for held locks (default: ${DEFAULT-VALUE}).")
+  private int scaleLocks;
+
+  @Option(
+      names = "--link-kilobits",
+      paramLabel = "N",
+      split = ",",
+      defaultValue = "1000,10000,100000",
+      description = "Rates per second in the part 'links' (default: ${DEFAULT-VALUE}).")
+  private List<Integer> linkRates = new ArrayList<>();
+
+  @Option(
+      names = "--link-delays",
+      paramLabel = "N",
+      split = ",",
+      defaultValue = "1,50,200",
+      description = "Its delays each way, in milliseconds (default: ${DEFAULT-VALUE}).")
+  private List<Integer> linkDelays = new ArrayList<>();
+
   Plan plan(SystemOptions systems, OptionCheck check) {
     check.requireAtLeast(0, "--starts", starts);
     check.requireAtLeast(0, "--failovers", Objects.requireNonNullElse(failOvers, 0));
     clients.forEach(count -> check.requireAtLeast(1, "--clients", count));
     heldLocks.forEach(count -> check.requireAtLeast(1, "--held-locks", count));
+    check.requireAtLeast(0, "--scale-sessions", scaleSessions);
+    check.requireAtLeast(0, "--scale-locks", scaleLocks);
     Set<Part> chosen = chosenParts(systems.hasBaseline(), check);
-    if (!full && chosen.contains(Part.ZONES)) {
-      systems.requireOneOf(Contender.inZones(ZonePlan.PEERS_MIN), Part.ZONES, check);
-    }
-    if (chosen.contains(Part.BURST)) {
-      systems.requireOneOf(Contender.inBursts(/* tls= */ false), Part.BURST, check);
-    }
+    chosen.stream()
+        .filter(part -> !full || part != Part.ZONES)
+        .forEach(part -> systems.requireOneFor(part, check));
     // Without --full, --parts or --baseline, an optional part runs only if its option is given.
     boolean runsOptional = full || parts != null || systems.hasBaseline();
     List<Load> pairs = check.parsed(columns, Load.Pairs::parse, "--columns");
@@ -134,12 +166,23 @@ final class PlanOptions {
         runsOptional || coldArrivals != null ? cold : List.of(),
         zones.plan(warm, pairs, check),
         bursts.plan(check),
+        new Plan.Scale(scaleSessions, scaleLocks),
+        links(check),
         new Plan.Trials(
             starts,
             trials("--kills", kills != null ? kills : failOvers, runsOptional ? KILLS : 0, check),
             trials("--stops", stops != null ? stops : failOvers, runsOptional ? STOPS : 0, check),
             trials("--restarts", restarts, runsOptional ? RESTARTS : 0, check)),
         timing.timing(check));
+  }
+
+  private List<Setup.LinkShape> links(OptionCheck check) {
+    linkRates.forEach(rate -> check.requireAtLeast(1, "--link-kilobits", rate));
+    linkDelays.forEach(delay -> check.requireAtLeast(0, "--link-delays", delay));
+    return linkRates.stream()
+        .flatMap(rate -> linkDelays.stream().map(delay -> new Setup.LinkShape(rate, delay)))
+        .distinct()
+        .toList();
   }
 
   private Set<Part> chosenParts(boolean hasBaseline, OptionCheck check) {
@@ -159,7 +202,7 @@ final class PlanOptions {
     }
     chosen.addAll(
         full
-            ? EnumSet.complementOf(EnumSet.of(Part.BURST))
+            ? EnumSet.complementOf(Part.onRequest())
             : EnumSet.of(
                 Part.COLD_ARRIVALS, Part.THROUGHPUT, Part.ARRIVALS, Part.FAILOVER, Part.RESTART));
     if (hasBaseline) {

@@ -16,7 +16,8 @@ record Programs(Path rivals, Build ours, Optional<Build> baseline) {
     if (contender.isOf(Contender.BASELINE)) {
       return baseline.orElseThrow().workerOptions(classPath);
     }
-    return contender.isOf(Contender.HOLDFAST)
+    // The links also need a script of the checkout, which they find beside its launcher.
+    return contender.isOf(Contender.HOLDFAST) || contender.setup().link() != null
         ? ours.workerOptions(classPath)
         : List.of("-cp", classPath);
   }

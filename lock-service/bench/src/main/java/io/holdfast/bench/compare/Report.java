@@ -109,7 +109,15 @@ record Report(
         complaints(contender).forEach(it -> notes.add(contender.title() + ", " + it));
       }
     }
+    if (!ofBaseline) {
+      notes.addAll(misses());
+    }
     return notes;
+  }
+
+  /** The targets of the parts that Holdfast missed. */
+  List<String> misses() {
+    return new FigureTables(results).misses();
   }
 
   private List<String> complaints(Contender contender) {
@@ -193,6 +201,7 @@ record Report(
     }
     about.set("rollingRestarts", restarts());
     about.set("bursts", new Bursts(results, plan.bursts()).json());
+    about.set("figures", new FigureTables(results).json());
     ObjectNode verdicts = about.putObject("baselineVerdicts");
     baseline().checks().forEach(check -> verdicts.put(check.measure(), check.verdict().toString()));
     results

@@ -1,6 +1,7 @@
 package io.holdfast.bench.compare;
 
 import io.holdfast.bench.worker.Burst;
+import io.holdfast.bench.worker.Figure;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RollingRestart;
 import io.holdfast.bench.worker.Zones.Delay;
@@ -27,6 +28,7 @@ final class Results {
   private final Map<Cell, List<ZoneFloor>> zoneFloors = new LinkedHashMap<>();
   private final Map<String, String> versions = new LinkedHashMap<>();
   private final Map<String, String> failures = new LinkedHashMap<>();
+  private final Map<String, Map<Contender, List<Figure>>> figures = new LinkedHashMap<>();
 
   private record Cell(String system, String column) {}
 
@@ -87,6 +89,18 @@ final class Results {
   /** One for each round with a delay between the members. */
   List<ZoneFloor> zoneFloors(String system, String column) {
     return zoneFloors.getOrDefault(new Cell(system, column), List.of());
+  }
+
+  void addFigures(String table, Contender system, List<Figure> more) {
+    figures
+        .computeIfAbsent(table, key -> new LinkedHashMap<>())
+        .computeIfAbsent(system, key -> new ArrayList<>())
+        .addAll(more);
+  }
+
+  /** By the title of their table, and by system. */
+  Map<String, Map<Contender, List<Figure>>> figures() {
+    return figures;
   }
 
   void addFloor(Floor floor) {

@@ -1,6 +1,11 @@
 package io.holdfast.bench.compare;
 
+import io.holdfast.bench.links.CatchUps;
+import io.holdfast.bench.scale.HeldLocks;
+import io.holdfast.bench.scale.LockScale;
+import io.holdfast.bench.scale.SessionScale;
 import io.holdfast.bench.worker.Order;
+import io.holdfast.bench.worker.Setup;
 import io.holdfast.bench.worker.Zones;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,6 +40,9 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
           case ZONES -> this::zones;
           case HELD_LOCKS -> this::heldLocks;
           case BURST -> this::bursts;
+          case AGEING -> this::ageing;
+          case SCALE -> this::scale;
+          case LINKS -> this::links;
         };
     task.run();
   }
@@ -196,8 +204,12 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
 
   private void heldLocks() {
     runOnly(variants(List.of(Contender.LARGE)));
+    int held = 0;
     for (int locks : plan.heldLocks()) {
-      turns.attempt(Contender.LARGE, worker -> worker.run(it -> it.system().hold(locks)));
+      int from = held;
+      turns.attempt(
+          Contender.LARGE, worker -> worker.run(it -> HeldLocks.hold(it.system(), from, locks)));
+      held = locks;
       for (int round = 1; round <= plan.timing().rounds(); round++) {
         turns.load(Contender.LARGE, Load.amongHeld(locks));
       }
@@ -213,6 +225,47 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
           turns.burst(system, fleet.hosts(), trial);
         }
       }
+    }
+  }
+
+  private void ageing() {
+    turns.stopAllBut(List.of());
+    new Ageing(turns, results).run(plan.timing().rounds());
+  }
+
+  private void scale() {
+    turns.stopAllBut(List.of());
+    int sessions = plan.scale().sessions();
+    if (sessions > 0) {
+      turns.startForFigures(
+          Contender.withSessions(sessions),
+          Table.whole(sessions) + " sessions",
+          it -> SessionScale.measure(it.system(), sessions));
+    }
+    int locks = plan.scale().locks();
+    if (locks > 0) {
+      turns.startForFigures(
+          Contender.withLocks(locks),
+          Table.whole(locks) + " held locks",
+          it -> LockScale.measure(it.system(), locks));
+    }
+  }
+
+  private void links() {
+    turns.stopAllBut(List.of());
+    for (Setup.LinkShape link : plan.links()) {
+      String table =
+          "Catching up at "
+              + Table.whole(link.kilobits())
+              + " kbit/s and "
+              + link.delayMillis()
+              + " ms";
+      contenders.stream()
+          .filter(system -> Part.LINKS.onlyFor().contains(system.id()))
+          .forEach(
+              system ->
+                  turns.startForFigures(
+                      system.over(link), table, it -> CatchUps.measure(it.system())));
     }
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.bench.compare;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +37,16 @@ final class SystemOptions {
     return baseline != null;
   }
 
-  /** Refuses a choice of systems of which none has one of these variants. */
-  void requireOneOf(List<Contender> able, Part part, OptionCheck check) {
-    if (systems != null
-        && check.parsed(systems, Contender::parse, "--systems").stream()
-            .noneMatch(system -> able.stream().anyMatch(it -> it.isOf(system)))) {
+  /** Refuses a choice of systems with which a part that only some support would measure nothing. */
+  void requireOneFor(Part part, OptionCheck check) {
+    List<String> able = part.onlyFor();
+    if (systems != null && !able.isEmpty() && Collections.disjoint(systems, able)) {
       throw check.refusal(
-          "the part " + part.id() + " needs holdfast, zookeeper or etcd in --systems");
+          "the part "
+              + part.id()
+              + " needs "
+              + String.join(", ", able).replaceFirst(", ([^,]*)$", " or $1")
+              + " in --systems");
     }
   }
 

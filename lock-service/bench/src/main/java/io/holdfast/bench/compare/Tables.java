@@ -39,7 +39,11 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
             new Bursts(results, plan.bursts()).table(),
             delay(),
             achievedDelay());
-    return Stream.concat(tables, new ZoneTables(results, plan.zones()).all().stream())
+    return Stream.of(
+            tables,
+            new ZoneTables(results, plan.zones()).all().stream(),
+            new FigureTables(results).all().stream())
+        .flatMap(Function.identity())
         .filter(table -> !table.isEmpty())
         .toList();
   }

@@ -1,6 +1,7 @@
 package io.holdfast.bench.compare;
 
 import io.holdfast.bench.worker.Burst;
+import io.holdfast.bench.worker.Figure;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.Order;
 import io.holdfast.bench.worker.RollingRestart;
@@ -73,7 +74,7 @@ final class Turns implements AutoCloseable {
     for (Contender contender : contenders) {
       if (!workers.containsKey(contender)) {
         startUnder(contender, Load.WARM_UP.get(0));
-        attempt(contender, worker -> warmUntilLevel(contender, worker));
+        warmUntilLevel(contender);
       }
     }
   }
@@ -105,6 +106,10 @@ final class Turns implements AutoCloseable {
     }
   }
 
+  void warmUntilLevel(Contender contender) {
+    attempt(contender, worker -> warmUntilLevel(contender, worker));
+  }
+
   private void warmUntilLevel(Contender contender, WorkerProcess worker) throws IOException {
     WarmUp warmUp = new WarmUp();
     while (warmUp.seconds() < timing.firstWarmUpSeconds() * Load.WARM_UP.size()
@@ -127,7 +132,8 @@ final class Turns implements AutoCloseable {
     return measured;
   }
 
-  private void launch(Contender contender) {
+  /** Starts a system with empty data, unless it has failed before. */
+  void launch(Contender contender) {
     if (closing || results.failures().containsKey(contender.title())) {
       return;
     }
@@ -232,6 +238,19 @@ final class Turns implements AutoCloseable {
               burst.lastMillis(),
               burst.failedHosts());
         });
+    stop(List.of(contender));
+  }
+
+  /** Adds a running system's figures to the table of this title. */
+  void figures(Contender contender, String table, Order<List<Figure>> order) {
+    tell("%s: %s", table, contender.title());
+    ask(contender, order).ifPresent(figures -> results.addFigures(table, contender, figures));
+  }
+
+  /** Starts a system with empty data, measures its figures, and stops it. */
+  void startForFigures(Contender contender, String table, Order<List<Figure>> order) {
+    launch(contender);
+    figures(contender, table, order);
     stop(List.of(contender));
   }
 

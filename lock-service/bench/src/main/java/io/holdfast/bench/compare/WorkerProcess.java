@@ -22,6 +22,10 @@ final class WorkerProcess implements AutoCloseable {
   private static final List<String> JVM_OPTIONS =
       List.of("-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx1g");
 
+  /** A worker that builds a link has its own network and processes, which end with it. */
+  private static final List<String> ISOLATED =
+      List.of("unshare", "--net", "--pid", "--kill-child", "--mount-proc");
+
   private static final long END_PATIENCE_SECONDS = 60;
 
   private final String title;
@@ -44,7 +48,7 @@ final class WorkerProcess implements AutoCloseable {
       throws IOException {
     Files.createDirectories(directory);
     Path log = directory.resolve("worker.log");
-    List<String> command = new ArrayList<>();
+    List<String> command = new ArrayList<>(contender.setup().link() == null ? List.of() : ISOLATED);
     command.add(RunningJava.program());
     command.addAll(JVM_OPTIONS);
     command.addAll(programs.workerOptions(contender));

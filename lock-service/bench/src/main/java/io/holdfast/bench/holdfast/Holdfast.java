@@ -1,17 +1,16 @@
 package io.holdfast.bench.holdfast;
 
 import io.holdfast.api.LeaderHint;
-import io.holdfast.bench.scale.HeldLocks;
 import io.holdfast.bench.worker.DelayProxy;
 import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.Members;
-import io.holdfast.bench.worker.ServerCertificate;
 import io.holdfast.bench.worker.Setup;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.ClusterSecrets;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.PeerProcess;
+import io.holdfast.cli.cluster.ServerCertificate;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.ClientAccess;
 import io.holdfast.cli.http.HttpApi;
@@ -47,7 +46,7 @@ public final class Holdfast implements LockSystem {
   private final ClientAccess application;
   private final AdminClient anyPeer;
   private final Optional<DelayProxy> proxy;
-  private final HeldLocks heldLocks = new HeldLocks();
+
   private final Setup setup;
 
   private Holdfast(ClusterPlan plan, Setup setup, ClientAccess operator, ClientAccess application)
@@ -113,7 +112,8 @@ public final class Holdfast implements LockSystem {
     return this;
   }
 
-  List<String> clientAddresses() {
+  /** In the order of the members. */
+  public List<String> clientAddresses() {
     return cluster.plan().clientAddresses();
   }
 
@@ -122,6 +122,11 @@ public final class Holdfast implements LockSystem {
     return cluster
         .peer(member + 1)
         .orElseThrow(() -> new IllegalStateException("peer " + (member + 1) + " has ended"));
+  }
+
+  /** Starts a member that has ended, without waiting for it. */
+  public PeerProcess launch(int member) throws IOException {
+    return cluster.start(member + 1);
   }
 
   /** A client of one member's HTTP API. */
@@ -219,18 +224,13 @@ public final class Holdfast implements LockSystem {
   /** Waits as the manual tells operators to. Builds without that parameter ignore it. */
   @Override
   public void restart(int member) throws IOException, InterruptedException {
-    PeerProcess peer = cluster.start(member + 1);
+    PeerProcess peer = launch(member);
     URI endpoint = operator.endpoint(peer.plan().clientAddress());
     HttpApi http = operator.http(List.of(peer.plan().clientAddress()), PROBE_TIMEOUT);
     peer.await(
         "the next peer may stop",
         PATIENCE,
         () -> http.page(endpoint, "/health/ready?rollout=true").isPresent());
-  }
-
-  @Override
-  public void hold(int total) throws IOException, InterruptedException {
-    heldLocks.fillTo(total, leaderAddress());
   }
 
   @Override

@@ -28,6 +28,9 @@ final class Link {
 
   /** Only for a process with network and mount namespaces of its own. */
   Link(Path checkout) throws IOException, InterruptedException {
+    if (ProcessHandle.current().pid() != 1) {
+      throw new IllegalStateException("a link is built only in namespaces of its own");
+    }
     shaper =
         checkout.resolve("chaos/harness/src/main/resources/io/holdfast/chaos/containers/shaper.pl");
     run(
@@ -55,14 +58,6 @@ final class Link {
         iptables -w -A FORWARD -j NFQUEUE --queue-num 1
         """
             .formatted(kilobits, Math.max(1_600, kilobits), delayMillis));
-  }
-
-  void unshape() throws IOException, InterruptedException {
-    atRouter(
-        """
-        iptables -w -F FORWARD; cd /run/netns/shaper; rm on; flock lock true
-        for end in near far; do tc qdisc del dev $end root; done
-        """);
   }
 
   /** Drops every packet except those of {@link #copySeconds}. */

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.bench.worker.LockSystem;
+import io.holdfast.bench.worker.Setup;
 import io.holdfast.cli.cluster.ChildProcess;
 import io.holdfast.cli.http.ClientAccess;
 import java.io.IOException;
@@ -13,15 +15,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Three members of a system. The third is at the far end of the {@link Link}, and follows. */
-abstract class LinkedCluster implements AutoCloseable {
+abstract class LinkedCluster implements LockSystem {
   static final int FAR = 3;
 
   /** The random data in each entry that {@link #writeEntry} makes. */
@@ -30,19 +32,25 @@ abstract class LinkedCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  private final Setup.LinkShape shape;
+  private final Link link;
   private final ClientAccess access;
   private final HttpClient http;
   private final List<ChildProcess> members = new ArrayList<>();
 
-  LinkedCluster(ClientAccess access) {
+  /** Builds the link, which is not shaped yet. */
+  LinkedCluster(Setup setup, ClientAccess access) throws IOException, InterruptedException {
+    this.shape = Objects.requireNonNull(setup.link());
+    this.link = new Link(launcher().getParent());
     this.access = access;
     HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     access.tls().ifPresent(builder::sslContext);
     this.http = builder.build();
   }
 
-  /** The shortest election timeout is given; the longest is twice that. */
-  abstract List<String> command(int member, Path directory, int electionMillis) throws IOException;
+  abstract int defaultElectionMillis();
+
+  abstract List<String> command(int member, Path directory) throws IOException;
 
   /** Responds with 200 once a member serves. */
   abstract String readyPath();
@@ -56,11 +64,35 @@ abstract class LinkedCluster implements AutoCloseable {
 
   abstract boolean hasReceivedSnapshot() throws IOException, InterruptedException;
 
-  final void start(Path directory, int electionMillis) throws IOException, InterruptedException {
-    Files.createDirectories(directory);
+  static Path launcher() {
+    return Path.of(System.getProperty("holdfast.launcher"));
+  }
+
+  final Link link() {
+    return link;
+  }
+
+  final Setup.LinkShape shape() {
+    return shape;
+  }
+
+  /**
+   * The length of the log that the follower misses: four seconds of the link, and 16 MB at most.
+   */
+  final int entries() {
+    return (int) Math.max(1, Math.min(500L * shape.kilobits(), 16_000_000) / ENTRY_BYTES);
+  }
+
+  /** The shortest election timeout, as operations.md advises. The longest is twice that. */
+  final int electionMillis() {
+    return shape.delayMillis() > 100 ? 6 * shape.delayMillis() : defaultElectionMillis();
+  }
+
+  final LockSystem started(Path directory) throws IOException, InterruptedException {
+
     for (int member = 1; member <= FAR; member++) {
       List<String> command = new ArrayList<>(member == FAR ? Link.AT_FAR_END : List.of());
-      command.addAll(command(member, directory, electionMillis));
+      command.addAll(command(member, directory));
       members.add(
           new ChildProcess(
               "member " + member,
@@ -72,6 +104,7 @@ abstract class LinkedCluster implements AutoCloseable {
       }
     }
     awaitReady(1);
+    return this;
   }
 
   private void awaitReady(int member) throws InterruptedException {
@@ -130,6 +163,16 @@ abstract class LinkedCluster implements AutoCloseable {
       throw new IOException(response + ": " + new String(response.body(), UTF_8));
     }
     return response.body();
+  }
+
+  @Override
+  public final List<Long> memberPids() {
+    return members.stream().map(ChildProcess::pid).toList();
+  }
+
+  @Override
+  public final Clients open(int count) {
+    throw new UnsupportedOperationException("the part links has no clients");
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.holdfast.bench.links;
 
+import io.holdfast.bench.worker.LockSystem;
+import io.holdfast.bench.worker.Setup;
 import io.holdfast.cli.http.ClientAccess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,12 +19,30 @@ final class LinkedEtcd extends LinkedCluster {
 
   private final Random random = new Random(1);
 
-  LinkedEtcd() {
-    super(ClientAccess.PLAIN);
+  private LinkedEtcd(Setup setup) throws IOException, InterruptedException {
+    super(setup, ClientAccess.PLAIN);
+  }
+
+  /** Builds the link and starts the members. */
+  public static final class Factory implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory, Setup setup) throws IOException, InterruptedException {
+      return new LinkedEtcd(setup).started(directory);
+    }
   }
 
   @Override
-  List<String> command(int member, Path directory, int electionMillis) {
+  public String version() throws IOException, InterruptedException {
+    return "etcd " + getJson(1, "/version").required("etcdserver").asText();
+  }
+
+  @Override
+  int defaultElectionMillis() {
+    return 1_000;
+  }
+
+  @Override
+  List<String> command(int member, Path directory) {
     StringJoiner members = new StringJoiner(",");
     for (int each = 1; each <= FAR; each++) {
       members.add(each + "=http://" + peerAddress(each));
@@ -37,7 +57,7 @@ final class LinkedEtcd extends LinkedCluster {
         "--initial-advertise-peer-urls=http://" + peerAddress(member),
         "--initial-cluster=" + members,
         "--pre-vote",
-        "--election-timeout=" + electionMillis,
+        "--election-timeout=" + electionMillis(),
         "--snapshot-count=" + SNAPSHOT_ENTRIES);
   }
 

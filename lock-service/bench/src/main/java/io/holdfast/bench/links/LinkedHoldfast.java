@@ -1,5 +1,7 @@
 package io.holdfast.bench.links;
 
+import io.holdfast.bench.worker.LockSystem;
+import io.holdfast.bench.worker.Setup;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.ClusterSecrets;
 import io.holdfast.cli.http.ClientAccess;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.StringJoiner;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Holdfast, filled with held locks that have long random names. */
@@ -20,23 +23,45 @@ final class LinkedHoldfast extends LinkedCluster {
   private static final int NAME_BYTES = 500;
   private static final int ENTRIES_PER_SESSION = 100;
 
-  private final Path launcher;
   private final Optional<ClusterSecrets> secrets;
   private final int snapshotEntries;
   private final Random random = new Random(1);
   private long session;
   private int written;
 
-  /** The log has room for so many calls of {@link #writeEntry}. */
-  LinkedHoldfast(Path launcher, int entries, Optional<ClusterSecrets> secrets) {
-    super(secrets.map(ClusterSecrets::operator).orElse(ClientAccess.PLAIN));
+  private LinkedHoldfast(Setup setup, Optional<ClusterSecrets> secrets)
+      throws IOException, InterruptedException {
+    super(setup, secrets.map(ClusterSecrets::operator).orElse(ClientAccess.PLAIN));
     this.secrets = secrets;
-    this.launcher = launcher;
-    this.snapshotEntries = 2 * entries + 100; // A peer takes its first snapshot early.
+    this.snapshotEntries = 2 * entries() + 100; // A peer takes its first snapshot early.
+  }
+
+  /** Builds the link and starts the peers. */
+  public static final class Factory implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory, Setup setup) throws IOException, InterruptedException {
+      List<String> hosts =
+          IntStream.rangeClosed(1, FAR).mapToObj(LinkedCluster::clientHost).toList();
+      Optional<ClusterSecrets> secrets =
+          setup.has(Setup.Trait.SECURED)
+              ? Optional.of(ClusterSecrets.generate(directory, hosts))
+              : Optional.empty();
+      return new LinkedHoldfast(setup, secrets).started(directory);
+    }
   }
 
   @Override
-  List<String> command(int member, Path directory, int electionMillis) throws IOException {
+  public String version() {
+    return System.getProperty("holdfast.build") + (secrets.isPresent() ? ", secured" : "");
+  }
+
+  @Override
+  int defaultElectionMillis() {
+    return 300;
+  }
+
+  @Override
+  List<String> command(int member, Path directory) throws IOException {
     StringJoiner peers = new StringJoiner(",");
     for (int each = 1; each <= FAR; each++) {
       peers.add(each + "=" + peerAddress(each) + ":" + clientPort(each));
@@ -54,15 +79,15 @@ final class LinkedHoldfast extends LinkedCluster {
             "cluster.found = " + (member == 1),
             "client.bind-host = 0.0.0.0",
             "data.dir = " + directory.resolve("data-" + member),
-            "raft.election-timeout-min-millis = " + electionMillis,
-            "raft.election-timeout-max-millis = " + 2 * electionMillis,
+            "raft.election-timeout-min-millis = " + electionMillis(),
+            "raft.election-timeout-max-millis = " + 2 * electionMillis(),
             "snapshot.log-entries = " + snapshotEntries,
             "snapshot.entries-kept = 0"));
     Path file = Files.write(directory.resolve(member + ".properties"), settings);
     return List.of(
         "env",
         ClusterPlan.AUTO_INIT + "=true",
-        launcher.toString(),
+        launcher().toString(),
         "server",
         "--config",
         file.toString());

@@ -1,6 +1,5 @@
 package io.holdfast.bench.scale;
 
-import io.holdfast.api.Event;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -18,7 +17,6 @@ final class Fleet implements AutoCloseable {
   private final Set<Line> toFlush = new LinkedHashSet<>();
   private final ByteBuffer buffer = ByteBuffer.allocate(256 << 10);
   private long lost;
-  private long sessionsEnded;
 
   Fleet(String address, int connections) throws IOException {
     String[] parts = address.split(":", -1);
@@ -40,11 +38,6 @@ final class Fleet implements AutoCloseable {
     return lost;
   }
 
-  /** Sessions whose end was told to their connection. */
-  long sessionsEnded() {
-    return sessionsEnded;
-  }
-
   int underWay() {
     int sum = 0;
     for (Line line : lines) {
@@ -55,12 +48,6 @@ final class Fleet implements AutoCloseable {
 
   void toFlush(Line line) {
     toFlush.add(line);
-  }
-
-  void noteEvent(Event event) {
-    if (event instanceof Event.SessionEnded) {
-      sessionsEnded++;
-    }
   }
 
   /** Sends what was asked, waits for answers at most so long, and hands them over. */

@@ -4,59 +4,110 @@ import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
+import io.holdfast.bench.holdfast.Holdfast;
+import io.holdfast.bench.worker.LockSystem;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
 
-/** Fills a cluster with locks that stay held for an hour without any client. For one thread. */
+/** Locks that stay held without any client, in sessions of about a thousand. For one thread. */
 public final class HeldLocks {
   private static final int LOCKS_PER_SESSION = 1_000;
-  private static final Duration TTL = Duration.ofHours(1);
+  private static final int IN_FLIGHT_MAX = 2_000;
+  private static final int CONNECTIONS = 16;
   private static final Duration BATCH_TIMEOUT = Duration.ofMinutes(1);
 
-  private int held;
+  private final Cluster cluster;
+  private final Duration ttl;
+  private final List<Long> sessions;
 
-  /** Acquires further locks through the leader at this address until {@code total} are held. */
-  public void fillTo(int total, String address) throws IOException {
-    try (Fleet fleet = new Fleet(address, 1)) {
-      while (held < total) {
-        holdInNewSession(fleet, Math.min(LOCKS_PER_SESSION, total - held));
+  /** When the sessions were last renewed. */
+  private long keptNanos = System.nanoTime();
+
+  /** Opens the sessions for this many locks. */
+  HeldLocks(Cluster cluster, int locks, Duration ttl) throws Exception {
+    this.cluster = cluster;
+    this.ttl = ttl;
+    String nonce = "holder-" + keptNanos + "-";
+    List<Request> openings =
+        IntStream.range(0, (locks - 1) / LOCKS_PER_SESSION + 1)
+            .<Request>mapToObj(
+                at -> new Request.OpenSession(nonce + at, ttl.toMillis(), "host-" + at))
+            .toList();
+    try (Fleet fleet = cluster.connectToLeader(CONNECTIONS)) {
+      this.sessions =
+          ask(fleet, openings, Reply.SessionOpened.class).stream()
+              .map(Reply.SessionOpened::session)
+              .toList();
+    }
+  }
+
+  /**
+   * Holds the locks with the numbers from {@code from} up to {@code to}, exclusive, for an hour.
+   */
+  public static void hold(LockSystem system, int from, int to) throws Exception {
+    new HeldLocks(new Cluster((Holdfast) system), to - from, Duration.ofHours(1)).acquire(from, to);
+  }
+
+  int sessions() {
+    return sessions.size();
+  }
+
+  /** The sessions take the locks in turn. Call it once. */
+  void acquire(int from, int to) throws Exception {
+    try (Fleet fleet = cluster.connectToLeader(CONNECTIONS)) {
+      for (int first = from; first < to; first += IN_FLIGHT_MAX) {
+        List<Request> acquires = new ArrayList<>();
+        for (int number = first; number < Math.min(to, first + IN_FLIGHT_MAX); number++) {
+          long session = sessions.get((number - from) % sessions.size());
+          long request = (number - from) / sessions.size() + 1;
+          long answered = (first - from) / sessions.size();
+          String lock = String.format(Locale.ROOT, "orders/customer/%07d", number);
+          acquires.add(
+              new Request.Acquire(session, 0, null, lock, "main", AcquireMode.exclusive(), 0)
+                  .identified(RequestId.of(request), answered));
+        }
+        ask(fleet, acquires, Reply.Granted.class);
+        keepAliveIfDue();
       }
     }
   }
 
-  private void holdInNewSession(Fleet fleet, int count) throws IOException {
-    Request open = new Request.OpenSession("held-" + held, TTL.toMillis(), "held");
-    long session = ask(fleet, List.of(open), Reply.SessionOpened.class).session();
-    List<Request> acquires = new ArrayList<>();
-    for (int i = 1; i <= count; i++) {
-      String lock = "orders/customer/" + (held + i);
-      acquires.add(
-          new Request.Acquire(session, 0, null, lock, "main", AcquireMode.exclusive(), 0)
-              .identified(RequestId.of(i), 0));
+  /** Renews the sessions once a sixth of their TTL has passed. */
+  void keepAliveIfDue() throws Exception {
+    if (System.nanoTime() - keptNanos > ttl.toNanos() / 6) {
+      keptNanos = System.nanoTime();
+      try (Fleet fleet = cluster.connectToLeader(CONNECTIONS)) {
+        ask(
+            fleet,
+            sessions.stream().<Request>map(Request.KeepAlive::new).toList(),
+            Reply.KeptAlive.class);
+      }
     }
-    ask(fleet, acquires, Reply.Granted.class);
-    held += count;
   }
 
-  /** Sends the requests at once, checks that all replies have this type, and returns the first. */
-  private <R extends Reply> R ask(Fleet fleet, List<Request> requests, Class<R> expected)
-      throws IOException {
+  /** Sends the requests at once, and checks that all replies have this type. */
+  private static <R extends Reply> List<R> ask(
+      Fleet fleet, List<Request> requests, Class<R> expected) throws IOException {
     List<Reply> replies = new ArrayList<>();
-    requests.forEach(request -> fleet.line(0).ask(request, replies::add));
+    for (int at = 0; at < requests.size(); at++) {
+      fleet.line(at).ask(requests.get(at), replies::add);
+    }
     long deadline = System.nanoTime() + BATCH_TIMEOUT.toNanos();
     while (fleet.underWay() > 0) {
       if (fleet.lost() > 0 || System.nanoTime() - deadline > 0) {
-        throw new IOException("the leader stopped responding with " + held + " locks held");
+        throw new IOException("the leader stopped responding to the holders of the locks");
       }
       fleet.turn(1);
     }
     for (Reply reply : replies) {
       if (!expected.isInstance(reply)) {
-        throw new IOException("refused with " + held + " locks held: " + reply);
+        throw new IOException("the holders of the locks were refused: " + reply);
       }
     }
-    return expected.cast(replies.get(0));
+    return replies.stream().map(expected::cast).toList();
   }
 }

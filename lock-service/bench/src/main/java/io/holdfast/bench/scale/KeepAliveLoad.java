@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
-import org.HdrHistogram.Histogram;
 
 /**
  * Opens sessions at an even pace and keeps each alive at a third of its TTL from then on, every
@@ -25,12 +24,9 @@ final class KeepAliveLoad {
   private Fleet fleet;
   private int opened;
   private int next;
-  private Histogram micros = new Histogram(3);
   private long acknowledged;
-  private long refused;
   private final Deque<Integer> toOpenAgain = new ArrayDeque<>();
   private final Deque<Integer> retries = new ArrayDeque<>();
-  private long retried;
   private int underWay;
 
   KeepAliveLoad(Fleet fleet, int count) {
@@ -53,7 +49,6 @@ final class KeepAliveLoad {
       }
       while (!toOpenAgain.isEmpty() && underWay < UNDER_WAY_MAX) {
         open(toOpenAgain.remove());
-        retried++;
       }
       turn();
     }
@@ -84,13 +79,12 @@ final class KeepAliveLoad {
   void turn() throws IOException {
     long now = System.nanoTime();
     while (sessions[next] != 0 && dueNanos[next] - now <= 0 && underWay < UNDER_WAY_MAX) {
-      keepAlive(next, dueNanos[next]);
+      keepAlive(next);
       dueNanos[next] += PERIOD_NANOS;
       next = (next + 1) % sessions.length;
     }
     while (!retries.isEmpty() && underWay < UNDER_WAY_MAX) {
-      keepAlive(retries.remove(), now);
-      retried++;
+      keepAlive(retries.remove());
     }
     fleet.turn(1);
     if (fleet.lost() > 0) {
@@ -98,7 +92,14 @@ final class KeepAliveLoad {
     }
   }
 
-  private void keepAlive(int at, long dueAt) {
+  void turnFor(long seconds) throws IOException {
+    long end = System.nanoTime() + seconds * 1_000_000_000L;
+    while (System.nanoTime() - end < 0) {
+      turn();
+    }
+  }
+
+  private void keepAlive(int at) {
     underWay++;
     fleet
         .line(at)
@@ -109,11 +110,10 @@ final class KeepAliveLoad {
               if (reply instanceof Reply.KeptAlive) {
                 alive[at] = true;
                 acknowledged++;
-                micros.recordValue((System.nanoTime() - dueAt) / 1_000);
               } else if (reply instanceof Reply.Failed failed && failed.error().retryable()) {
                 retries.add(at);
-              } else if (refused++ == 0) {
-                Report.say("a keep-alive was refused: %s", reply);
+              } else {
+                throw new IllegalStateException("a keep-alive was refused: " + reply);
               }
             });
   }
@@ -126,8 +126,6 @@ final class KeepAliveLoad {
     Arrays.fill(alive, false);
     long now = System.nanoTime();
     Arrays.fill(dueNanos, now);
-    micros = new Histogram(3);
-    acknowledged = 0;
   }
 
   /**
@@ -153,21 +151,5 @@ final class KeepAliveLoad {
       }
     }
     return true;
-  }
-
-  /** Requests that no peer took, or whose outcome was unknown, and that were sent again. */
-  long retried() {
-    return retried;
-  }
-
-  long refused() {
-    return refused;
-  }
-
-  /** Latencies since the last call, counted from when the keep-alive was due. */
-  Histogram take() {
-    Histogram taken = micros;
-    micros = new Histogram(3);
-    return taken;
   }
 }

@@ -111,7 +111,8 @@ final class Line {
 
                   @Override
                   public void event(Event event) {
-                    fleet.noteEvent(event);
+                    // A session that ends shows in the reply to its next request.
+
                   }
                 }));
   }

@@ -16,7 +16,7 @@ public record PeerUsage(PeerProcess peer) {
     return Long.parseLong(total[2]);
   }
 
-  List<String> histogram() throws IOException, InterruptedException {
+  private List<String> histogram() throws IOException, InterruptedException {
     String program = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     Process jcmd =
         new ProcessBuilder(program, Long.toString(peer.pid()), "GC.class_histogram")
@@ -30,10 +30,6 @@ public record PeerUsage(PeerProcess peer) {
       throw new IOException("jcmd failed: " + String.join("\n", lines));
     }
     return lines;
-  }
-
-  long residentBytes() throws IOException {
-    return status("VmRSS") << 10;
   }
 
   /** The peak of the resident memory since the peer started. */

@@ -1,4 +1,4 @@
-/** Programs that measure a cluster with very many sessions or held locks. */
+/** Measures a cluster with very many sessions or held locks. */
 @NullMarked
 package io.holdfast.bench.scale;
 

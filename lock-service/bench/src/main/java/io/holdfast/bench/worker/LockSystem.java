@@ -100,11 +100,6 @@ public interface LockSystem extends AutoCloseable {
     throw new UnsupportedOperationException("this system does not support the burst part");
   }
 
-  /** Acquires locks that no load uses until this many are held. */
-  default void hold(int total) throws Exception {
-    throw new UnsupportedOperationException("this system does not support the held-locks part");
-  }
-
   /** What delays the messages between members. */
   default DelayProxy proxy() {
     throw new UnsupportedOperationException("no delay between members");

@@ -1,24 +1,34 @@
 package io.holdfast.bench.worker;
 
+import io.holdfast.cli.cluster.ServerCertificate;
 import java.io.IOException;
 import java.io.Serializable;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a system is started. A part asks for a trait only from the systems that implement it.
  *
  * @param settings further configuration of Holdfast's peers; other systems ignore it
  * @param jvmOptions further options for the JVMs of Holdfast's peers; other systems ignore them
+ * @param link behind which one follower runs, if any
  */
-public record Setup(int members, List<Trait> traits, List<String> settings, List<String> jvmOptions)
+public record Setup(
+    int members,
+    List<Trait> traits,
+    List<String> settings,
+    List<String> jvmOptions,
+    @Nullable LinkShape link)
     implements Serializable {
   /** Three members with the system's defaults. */
   public static final Setup DEFAULT =
-      new Setup(LockSystem.MEMBERS, List.of(), List.of(), List.of());
+      new Setup(LockSystem.MEMBERS, List.of(), List.of(), List.of(), null);
+
+  /** A certificate is valid for this name, and for {@link Members#HOST}. */
+  public static final String CERTIFIED_NAME = "localhost";
 
   /** A departure from a system's defaults. */
   public enum Trait {
@@ -34,24 +44,31 @@ public record Setup(int members, List<Trait> traits, List<String> settings, List
     SECURED
   }
 
+  /** The rate per second and the delay of a link, each way. */
+  public record LinkShape(int kilobits, int delayMillis) implements Serializable {}
+
   public boolean has(Trait trait) {
     return traits.contains(trait);
   }
 
   public Setup with(Trait trait) {
-    return new Setup(members, concat(traits, List.of(trait)), settings, jvmOptions);
+    return new Setup(members, concat(traits, List.of(trait)), settings, jvmOptions, link);
   }
 
   public Setup withMembers(int count) {
-    return new Setup(count, traits, settings, jvmOptions);
+    return new Setup(count, traits, settings, jvmOptions, link);
   }
 
   public Setup withSettings(String... more) {
-    return new Setup(members, traits, concat(settings, List.of(more)), jvmOptions);
+    return new Setup(members, traits, concat(settings, List.of(more)), jvmOptions, link);
   }
 
   public Setup withJvmOptions(String... more) {
-    return new Setup(members, traits, settings, concat(jvmOptions, List.of(more)));
+    return new Setup(members, traits, settings, concat(jvmOptions, List.of(more)), link);
+  }
+
+  public Setup over(LinkShape shape) {
+    return new Setup(members, traits, settings, jvmOptions, shape);
   }
 
   /** Starts the proxy between the members, if they have one. */
@@ -61,12 +78,15 @@ public record Setup(int members, List<Trait> traits, List<String> settings, List
         : Optional.empty();
   }
 
-  /** Writes the certificate for {@link Trait#CLIENT_TLS}, if the members need one. */
-  public Optional<ServerCertificate> newCertificate(Path directory)
-      throws IOException, InterruptedException, GeneralSecurityException {
-    return has(Trait.CLIENT_TLS)
-        ? Optional.of(ServerCertificate.create(directory))
-        : Optional.empty();
+  /** Writes a self-signed RSA 2048 certificate, if the members serve their clients over TLS. */
+  public Optional<ServerCertificate> newCertificate(Path directory) throws Exception {
+    if (!has(Trait.CLIENT_TLS)) {
+      return Optional.empty();
+    }
+    String names = "san=dns:" + CERTIFIED_NAME + ",ip:" + Members.HOST;
+    return Optional.of(
+        ServerCertificate.create(
+            directory, CERTIFIED_NAME, "-keyalg", "RSA", "-keysize", "2048", "-ext", names));
   }
 
   private static <T> List<T> concat(List<T> first, List<T> second) {

@@ -10,9 +10,9 @@ import io.holdfast.bench.worker.Burst;
 import io.holdfast.bench.worker.BurstLoad;
 import io.holdfast.bench.worker.Members;
 import io.holdfast.bench.worker.RollingRestart;
-import io.holdfast.bench.worker.ServerCertificate;
 import io.holdfast.bench.worker.Setup;
 import io.holdfast.cli.cluster.Folders;
+import io.holdfast.cli.cluster.ServerCertificate;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.JobPeriod;
 import io.holdfast.client.PeriodResult;
@@ -75,7 +75,8 @@ class AgeingIT {
     Folders.delete(DIRECTORY);
     Files.createDirectories(DIRECTORY);
     installLauncher();
-    ServerCertificate own = ServerCertificate.create(DIRECTORY);
+    ServerCertificate own =
+        Setup.DEFAULT.with(Setup.Trait.CLIENT_TLS).newCertificate(DIRECTORY).orElseThrow();
     List<String> settings = new ArrayList<>();
     settings.add("peer-tls.enabled = true");
     settings.add("peer-tls.key-store-file = " + own.store());
@@ -117,7 +118,7 @@ class AgeingIT {
     try (HoldfastClient application = system.clientBuilder().build();
         HoldfastClient worker = system.clientBuilder().build()) {
       Replicas replicas = new Replicas(application, scaled(STANDBYS));
-      Batches batches = new Batches(worker);
+      Batches batches = new Batches(worker, 0);
       for (int round = 1; round <= ROUNDS; round++) {
         restoreLeader();
         boolean restarts = round % 3 == 2;

@@ -3,6 +3,8 @@ package io.holdfast.bench.ageing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.bench.scale.PeerLogs;
+import io.holdfast.bench.worker.Figure;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,12 +22,11 @@ class VerdictsTest {
   }
 
   @Test
-  void eachMissedTargetIsNamed() {
-    assertThat(misses(900, 0, 100, 100)).isEmpty();
-    assertThat(misses(899, 0, 100, 100)).singleElement().asString().contains("throughput");
-    assertThat(misses(900, 1, 100, 100)).containsExactly("an election");
-    assertThat(misses(900, 0, 101, 100)).containsExactly("a pause above 100 ms");
-    assertThat(misses(900, 0, 100, 101)).containsExactly("a pause above 100 ms");
+  void eachMissedTargetIsNamed() throws IOException {
+    assertThat(misses(0, 100, 100)).isEmpty();
+    assertThat(misses(1, 100, 100)).containsExactly("elections");
+    assertThat(misses(0, 101, 100)).containsExactly("longest GC pause, ms");
+    assertThat(misses(0, 100, 101)).containsExactly("longest loop iteration, ms");
   }
 
   @Test
@@ -42,8 +43,11 @@ class VerdictsTest {
     assertThat(PeerLogs.longestTurnMillis(log)).isEqualTo(51);
   }
 
-  private static List<String> misses(int rate, int elections, int pause, int turn) {
-    return new Outcome(1, rate, elections, pause, turn, 1)
-        .missesBeside(new Outcome(1, 1_000, 0, 1, 0, 1));
+  private static List<String> misses(int elections, int pause, int turn) throws IOException {
+    String log = "Pause Young 9M->8M(20M) " + pause + ".000ms\niteration took " + turn + " ms";
+    return WatchedCluster.figures(1, elections, log, 1).stream()
+        .filter(Figure::missesTarget)
+        .map(Figure::measure)
+        .toList();
   }
 }

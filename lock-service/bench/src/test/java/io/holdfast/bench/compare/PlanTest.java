@@ -94,8 +94,12 @@ class PlanTest {
   @Test
   void burstsRunOnlyOnRequest() {
     assertThat(plan().parts()).doesNotContain(Part.BURST);
-    assertThat(plan("--full").parts()).hasSize(Part.values().length - 1).doesNotContain(Part.BURST);
-    assertThat(plan("--full", "--bursts", "1").parts()).containsExactly(Part.values());
+    assertThat(plan("--full").parts())
+        .hasSize(Part.values().length - 4)
+        .doesNotContain(Part.BURST, Part.AGEING, Part.SCALE, Part.LINKS);
+    assertThat(plan("--full", "--bursts", "1").parts())
+        .hasSize(Part.values().length - 3)
+        .contains(Part.BURST);
     assertThat(plan("--baseline", "other", "--bursts", "5").parts())
         .contains(Part.BURST, Part.COLD);
     assertThat(plan("--parts", "burst", "--burst-hosts", "0", "--burst-tls-hosts", "7").bursts())
@@ -116,5 +120,17 @@ class PlanTest {
   void aWrongCountOrRateIsRefusedByName() {
     assertThatThrownBy(() -> plan("--kills", "-1")).hasMessageContaining("--kills must be 0");
     assertThatThrownBy(() -> plan("--arrivals", "0")).hasMessageContaining("--arrivals: '0'");
+  }
+
+  @Test
+  void wrongLinksAndScalesAreRefusedByName() {
+    assertThatThrownBy(() -> plan("--link-kilobits", "0"))
+        .hasMessageContaining("--link-kilobits must be 1");
+    assertThatThrownBy(() -> plan("--scale-locks", "-1"))
+        .hasMessageContaining("--scale-locks must be 0");
+    assertThatThrownBy(() -> plan("--parts", "links", "--systems", "zookeeper"))
+        .hasMessageContaining("links needs holdfast, holdfast-secured or etcd");
+    assertThatThrownBy(() -> plan("--parts", "ageing", "--systems", "etcd"))
+        .hasMessageContaining("ageing needs holdfast in --systems");
   }
 }

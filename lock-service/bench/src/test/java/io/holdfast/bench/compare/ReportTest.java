@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.bench.worker.Figure;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RollingRestart;
+import io.holdfast.bench.worker.Setup;
 import io.holdfast.bench.worker.Zones;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,8 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.w3c.dom.NodeList;
 
 class ReportTest {
@@ -35,6 +39,8 @@ class ReportTest {
               List.of(Load.coldArrivals("20")),
               PlanTest.plan().zones(),
               PlanTest.plan().bursts(),
+              PlanTest.plan().scale(),
+              PlanTest.plan().links(),
               new Plan.Trials(1, 1, 1, 1),
               new Plan.Timing(2, 1, 0, 1, 1, 60)));
 
@@ -284,6 +290,38 @@ class ReportTest {
         .map(it -> it.group(1))
         .hasSameSizeAs(systems)
         .doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"800, 0", "798, 1"})
+  void anAgedClusterMustKeepNineTenthsOfTheRateOverAllRounds(long slowRound, int misses) {
+    for (long rate : new long[] {1_000, slowRound}) {
+      results.add(Contender.AGED.id(), Ageing.LOAD.toString(), measured(rate, ""));
+      results.add(Contender.UNAGED.id(), Ageing.LOAD.toString(), measured(1_000, ""));
+    }
+    Ageing.addRates(results);
+
+    assertThat(report.markdown()).contains("| pairs/s / the new cluster's | 0.90 | 1 |");
+    assertThat(report.misses()).hasSize(misses);
+  }
+
+  @Test
+  void onlyHoldfastIsHeldToTheTargetsOfAPart() throws Exception {
+    Setup.LinkShape link = new Setup.LinkShape(1_000, 50);
+    for (Contender system : List.of(Contender.SECURED, Contender.parse("etcd"))) {
+      results.addFigures("Links", system.over(link), List.of(Figure.of("bytes", 1.5).atMost(1.3)));
+    }
+
+    String miss =
+        "Holdfast, secured, 1,000 kbit/s, 50 ms misses a target: bytes is 1.50, above 1.30";
+    assertThat(report.misses()).containsExactly(miss);
+    assertThat(report.markdown()).contains("| bytes | 1.50 | 1.50 |", miss);
+    assertThat(
+            new ObjectMapper()
+                .readTree(report.json())
+                .at("/figures/etcd-link-1000-50/bytes")
+                .asDouble())
+        .isEqualTo(1.5);
   }
 
   static Measured measured(long operations, String error) {

@@ -15,9 +15,9 @@ import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.MemberProcesses;
 import io.holdfast.bench.worker.Members;
-import io.holdfast.bench.worker.ServerCertificate;
 import io.holdfast.bench.worker.Setup;
 import io.holdfast.chaos.rivals.etcd.EtcdDriver;
+import io.holdfast.cli.cluster.ServerCertificate;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -119,7 +119,7 @@ public record Etcd(
         Client.builder().endpoints(used.mapToObj(this::clientUrl).toArray(String[]::new));
     if (tls.isPresent()) {
       File trusted = tls.get().certificate().toFile();
-      builder.authority(ServerCertificate.NAME).sslContext(it -> it.trustManager(trusted));
+      builder.authority(Setup.CERTIFIED_NAME).sslContext(it -> it.trustManager(trusted));
     }
     return builder.build();
   }
