@@ -1,8 +1,8 @@
 package io.holdfast.bench.compare;
 
-import static io.holdfast.bench.compare.Table.decimal;
-import static io.holdfast.bench.compare.Table.ratio;
-import static io.holdfast.bench.compare.Table.whole;
+import static io.holdfast.bench.compare.ReportTable.decimal;
+import static io.holdfast.bench.compare.ReportTable.ratio;
+import static io.holdfast.bench.compare.ReportTable.whole;
 
 import io.holdfast.bench.worker.Burst;
 import io.holdfast.bench.worker.Measured;
@@ -178,9 +178,9 @@ record Baseline(Results results, Plan plan) {
     return Results.median(values).orElse(Double.NaN);
   }
 
-  Table table() {
-    Table table =
-        new Table(
+  ReportTable table() {
+    ReportTable table =
+        new ReportTable(
             "Verdicts",
             3,
             "measure",

@@ -12,7 +12,7 @@ record BurstPlan(List<Fleet> fleets, int trials) {
   /** The hosts that start at one instant. */
   record Fleet(int hosts, boolean tls) {
     String title() {
-      return Table.whole(hosts) + " hosts" + (tls ? ", TLS" : "");
+      return ReportTable.whole(hosts) + " hosts" + (tls ? ", TLS" : "");
     }
   }
 

@@ -1,8 +1,8 @@
 package io.holdfast.bench.compare;
 
-import static io.holdfast.bench.compare.Table.decimal;
-import static io.holdfast.bench.compare.Table.ratio;
-import static io.holdfast.bench.compare.Table.whole;
+import static io.holdfast.bench.compare.ReportTable.decimal;
+import static io.holdfast.bench.compare.ReportTable.ratio;
+import static io.holdfast.bench.compare.ReportTable.whole;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.bench.worker.Burst;
@@ -32,9 +32,9 @@ record Bursts(Results results, BurstPlan plan) {
   }
 
   /** Without the baseline. */
-  Table table() {
-    Table table =
-        new Table(
+  ReportTable table() {
+    ReportTable table =
+        new ReportTable(
             "Burst: new clients that start at one instant",
             2,
             "load",

@@ -181,7 +181,12 @@ record Contender(
   Contender over(Setup.LinkShape link) {
     return new Contender(
         id + "-link-" + link.kilobits() + "-" + link.delayMillis(),
-        title + ", " + Table.whole(link.kilobits()) + " kbit/s, " + link.delayMillis() + " ms",
+        title
+            + ", "
+            + ReportTable.whole(link.kilobits())
+            + " kbit/s, "
+            + link.delayMillis()
+            + " ms",
         durability,
         "io.holdfast.bench.links."
             + (isOf(HOLDFAST) ? "LinkedHoldfast" : "LinkedEtcd")

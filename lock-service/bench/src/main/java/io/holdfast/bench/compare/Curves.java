@@ -69,15 +69,15 @@ final class Curves {
     return title;
   }
 
-  Table table() {
+  ReportTable table() {
     List<String> header = new ArrayList<>(List.of(counted));
-    counts.forEach(count -> header.add(Table.whole(count)));
-    Table table = new Table(title, 1, header.toArray(String[]::new));
+    counts.forEach(count -> header.add(ReportTable.whole(count)));
+    ReportTable table = new ReportTable(title, 1, header.toArray(String[]::new));
     for (Curve curve : curves) {
       List<String> row = new ArrayList<>(List.of(curve.label()));
       for (int count : counts) {
         Double rate = curve.rates().get(count);
-        row.add(rate == null ? "-" : Table.whole(rate));
+        row.add(rate == null ? "-" : ReportTable.whole(rate));
       }
       table.row(row.toArray(String[]::new));
     }
@@ -106,10 +106,10 @@ final class Curves {
     for (int power = (int) y.low(); power <= y.high(); power++) {
       for (int factor : power == y.high() ? new int[] {1} : new int[] {1, 2, 5}) {
         double rate = factor * Math.pow(10, power);
-        svg.gridLine(LEFT, RIGHT, y.at(rate), Table.whole(rate));
+        svg.gridLine(LEFT, RIGHT, y.at(rate), ReportTable.whole(rate));
       }
     }
-    counts.forEach(count -> svg.text(x.at(count), BOTTOM + 20, "middle", Table.whole(count)));
+    counts.forEach(count -> svg.text(x.at(count), BOTTOM + 20, "middle", ReportTable.whole(count)));
     svg.text((LEFT + RIGHT) / 2.0, BOTTOM + 40, "middle", counted);
   }
 

@@ -10,16 +10,17 @@ import java.util.stream.Stream;
 
 /** The results of the parts that measure each system once, with a column for each system. */
 record FigureTables(Results results) {
-  List<Table> all() {
-    List<Table> tables = new ArrayList<>();
+  List<ReportTable> all() {
+    List<ReportTable> tables = new ArrayList<>();
     results.figures().forEach((title, systems) -> tables.add(table(title, systems)));
     return tables;
   }
 
-  private static Table table(String title, Map<Contender, List<Figure>> systems) {
+  private static ReportTable table(String title, Map<Contender, List<Figure>> systems) {
     Stream<String> names = systems.keySet().stream().map(Contender::title);
-    Table table =
-        new Table(title, 1, Stream.concat(Stream.of("measure"), names).toArray(String[]::new));
+    ReportTable table =
+        new ReportTable(
+            title, 1, Stream.concat(Stream.of("measure"), names).toArray(String[]::new));
     for (String measure :
         systems.values().stream().flatMap(List::stream).map(Figure::measure).distinct().toList()) {
       Stream<String> cells = systems.values().stream().map(figures -> cell(figures, measure));
@@ -37,7 +38,9 @@ record FigureTables(Results results) {
   }
 
   private static String text(double value) {
-    return value >= 100 || value == Math.rint(value) ? Table.whole(value) : Table.decimal(value);
+    return value >= 100 || value == Math.rint(value)
+        ? ReportTable.whole(value)
+        : ReportTable.decimal(value);
   }
 
   /** A sentence for each target that Holdfast missed. Neither a rival nor a control has targets. */

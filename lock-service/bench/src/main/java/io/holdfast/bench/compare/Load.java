@@ -21,7 +21,8 @@ sealed interface Load permits Load.Pairs, Load.Named {
 
   /** 64 clients with a lock each, while this many other locks are held. */
   static Load amongHeld(int locks) {
-    return new Pairs(64, 64).named("-held-" + locks, ", " + Table.whole(locks) + " others held");
+    return new Pairs(64, 64)
+        .named("-held-" + locks, ", " + ReportTable.whole(locks) + " others held");
   }
 
   /** A load as the first one of a cluster that has just started. */
@@ -45,7 +46,7 @@ sealed interface Load permits Load.Pairs, Load.Named {
     String id = "arrivals-" + perSecond + suffix;
     Workload workload =
         new Workload.Arrivals(perSecond, Workload.Arrivals.CLIENTS, "compare/" + id + "/", false);
-    return new Named(id, Table.whole(perSecond) + " acquires/s, " + state, workload);
+    return new Named(id, ReportTable.whole(perSecond) + " acquires/s, " + state, workload);
   }
 
   private static Load handOver(String id, String title, boolean recall) {

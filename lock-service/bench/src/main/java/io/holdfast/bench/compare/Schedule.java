@@ -239,14 +239,14 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
     if (sessions > 0) {
       turns.startForFigures(
           Contender.withSessions(sessions),
-          Table.whole(sessions) + " sessions",
+          ReportTable.whole(sessions) + " sessions",
           it -> SessionScale.measure(it.system(), sessions));
     }
     int locks = plan.scale().locks();
     if (locks > 0) {
       turns.startForFigures(
           Contender.withLocks(locks),
-          Table.whole(locks) + " held locks",
+          ReportTable.whole(locks) + " held locks",
           it -> LockScale.measure(it.system(), locks));
     }
   }
@@ -256,7 +256,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
     for (Setup.LinkShape link : plan.links()) {
       String table =
           "Catching up at "
-              + Table.whole(link.kilobits())
+              + ReportTable.whole(link.kilobits())
               + " kbit/s and "
               + link.delayMillis()
               + " ms";

@@ -1,8 +1,8 @@
 package io.holdfast.bench.compare;
 
-import static io.holdfast.bench.compare.Table.decimal;
-import static io.holdfast.bench.compare.Table.ratio;
-import static io.holdfast.bench.compare.Table.whole;
+import static io.holdfast.bench.compare.ReportTable.decimal;
+import static io.holdfast.bench.compare.ReportTable.ratio;
+import static io.holdfast.bench.compare.ReportTable.whole;
 
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RollingRestart;
@@ -25,8 +25,8 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     contenders = Contender.withoutBaseline(contenders);
   }
 
-  List<Table> all() {
-    Stream<Table> tables =
+  List<ReportTable> all() {
+    Stream<ReportTable> tables =
         Stream.of(
             rates(),
             arrivals(),
@@ -67,9 +67,9 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     return Stream.of(clients, peers, held).filter(curves -> !curves.isEmpty()).toList();
   }
 
-  private Table rates() {
-    Table table =
-        new Table(
+  private ReportTable rates() {
+    ReportTable table =
+        new ReportTable(
             "Acquire-release pairs",
             3,
             "load",
@@ -92,9 +92,9 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     return table;
   }
 
-  private Table arrivals() {
-    Table table =
-        new Table(
+  private ReportTable arrivals() {
+    ReportTable table =
+        new ReportTable(
             "Acquire latency from the due time",
             2,
             "load",
@@ -127,8 +127,9 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     return table;
   }
 
-  private Table warmUps() {
-    Table table = new Table("Warm-up until the rate stopped rising", 1, "system", "seconds");
+  private ReportTable warmUps() {
+    ReportTable table =
+        new ReportTable("Warm-up until the rate stopped rising", 1, "system", "seconds");
     for (Contender system : SHOWN) {
       WarmUp warmUp = results.warmUps().get(system.id());
       if (warmUp != null) {
@@ -154,9 +155,9 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     };
   }
 
-  private Table floor() {
-    Table table =
-        new Table(
+  private ReportTable floor() {
+    ReportTable table =
+        new ReportTable(
             "Floor for one client",
             0,
             "round trip us",
@@ -180,9 +181,9 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     return table;
   }
 
-  private Table cached() {
-    Table table =
-        new Table(
+  private ReportTable cached() {
+    ReportTable table =
+        new ReportTable(
             "Cached locks",
             2,
             "load",
@@ -196,7 +197,7 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     return table;
   }
 
-  private void cachedRow(Table table, Contender system, Load load, Load ours) {
+  private void cachedRow(ReportTable table, Contender system, Load load, Load ours) {
     List<Measured> rounds = results.rounds(system.id(), load.toString());
     results
         .total(system.id(), load.toString())
@@ -212,8 +213,9 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
                     decimal(total.driverCpuMicros())));
   }
 
-  private Table handOver() {
-    Table table = new Table("Hand-over", 1, "kind", "count", "p50 ms", "p99 ms", "p50 ratio");
+  private ReportTable handOver() {
+    ReportTable table =
+        new ReportTable("Hand-over", 1, "kind", "count", "p50 ms", "p99 ms", "p50 ratio");
     List<Measured> plain = results.rounds(OURS, Load.HAND_OVER.toString());
     for (Load load : List.of(Load.HAND_OVER, Load.RECALL)) {
       List<Measured> rounds = results.rounds(OURS, load.toString());
@@ -231,9 +233,9 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     return table;
   }
 
-  private Table outages() {
-    Table table =
-        new Table(
+  private ReportTable outages() {
+    ReportTable table =
+        new ReportTable(
             "Failover: leader failure to next grant",
             1,
             "system",
@@ -262,9 +264,9 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     return table;
   }
 
-  private Table restarts() {
-    Table table =
-        new Table(
+  private ReportTable restarts() {
+    ReportTable table =
+        new ReportTable(
             "Graceful rolling restart at " + RollingRestart.PER_SECOND + " acquires/s",
             1,
             "system",
@@ -291,9 +293,9 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     return table;
   }
 
-  private Table delay() {
-    Table table =
-        new Table(
+  private ReportTable delay() {
+    ReportTable table =
+        new ReportTable(
             "Delay between peers", 2, "load", "system", "pairs/s", "ratio", "p50 ms", "p99 ms");
     String standard = DELAYED.get(0).id();
     for (Load load : plan.pairs()) {
@@ -315,8 +317,8 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     return table;
   }
 
-  private Table achievedDelay() {
-    Table table = new Table("One-way delay achieved", 1, "system", "p50 ms", "p99 ms");
+  private ReportTable achievedDelay() {
+    ReportTable table = new ReportTable("One-way delay achieved", 1, "system", "p50 ms", "p99 ms");
     for (Contender system : DELAYED) {
       Zones.Delay delay = results.peerDelays().get(system.id());
       if (delay != null) {

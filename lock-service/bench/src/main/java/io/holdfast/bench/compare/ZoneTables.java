@@ -1,8 +1,8 @@
 package io.holdfast.bench.compare;
 
-import static io.holdfast.bench.compare.Table.decimal;
-import static io.holdfast.bench.compare.Table.ratio;
-import static io.holdfast.bench.compare.Table.whole;
+import static io.holdfast.bench.compare.ReportTable.decimal;
+import static io.holdfast.bench.compare.ReportTable.ratio;
+import static io.holdfast.bench.compare.ReportTable.whole;
 
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.Workload;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** The tables of the part {@code zones}. Every ratio is the median of the ratios of the rounds. */
 record ZoneTables(Results results, ZonePlan plan) {
-  List<Table> all() {
+  List<ReportTable> all() {
     return Stream.of(summary(), details()).filter(table -> !table.isEmpty()).toList();
   }
 
@@ -90,12 +90,13 @@ record ZoneTables(Results results, ZonePlan plan) {
         .toList();
   }
 
-  private Table summary() {
+  private ReportTable summary() {
     List<String> header = new ArrayList<>(List.of("peers", "delay each way"));
     plan.loads().forEach(load -> header.add(Time.title(load)));
     header.add("closest rival / Holdfast");
-    Table table =
-        new Table("Peers in zones: Holdfast's time / floor", 2, header.toArray(String[]::new));
+    ReportTable table =
+        new ReportTable(
+            "Peers in zones: Holdfast's time / floor", 2, header.toArray(String[]::new));
     for (int peers : plan.peers()) {
       for (Network network : plan.networks()) {
         List<List<Cell>> loads =
@@ -128,9 +129,9 @@ record ZoneTables(Results results, ZonePlan plan) {
     return Contender.ALL.stream().filter(cell.system()::isOf).findFirst().orElseThrow().title();
   }
 
-  private Table details() {
-    Table table =
-        new Table(
+  private ReportTable details() {
+    ReportTable table =
+        new ReportTable(
             "Peers in zones: all systems",
             4,
             "peers",

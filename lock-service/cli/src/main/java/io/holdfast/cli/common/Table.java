@@ -12,10 +12,17 @@ public final class Table {
 
   private final List<List<String>> rows = new ArrayList<>();
   private final int[] widths;
+  private int firstRightAligned = Integer.MAX_VALUE;
 
   public Table(String... headings) {
     widths = new int[headings.length];
     row((Object[]) headings);
+  }
+
+  /** Aligns the cells of this column, counted from 0, and of all later ones to the right. */
+  public Table rightAlignedFrom(int column) {
+    firstRightAligned = column;
+    return this;
   }
 
   public void row(Object... cells) {
@@ -45,9 +52,12 @@ public final class Table {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < columns; i++) {
         String cell = row.get(i);
-        line.append(cell);
-        if (i < columns - 1) {
-          line.append(" ".repeat(widths[i] - cell.length())).append(GAP);
+        String padding = " ".repeat(widths[i] - cell.length());
+        line.append(i == 0 ? "" : GAP);
+        if (i >= firstRightAligned) {
+          line.append(padding).append(cell);
+        } else {
+          line.append(cell).append(i < columns - 1 ? padding : "");
         }
       }
       out.println(line);

@@ -1,17 +1,19 @@
 package io.holdfast.bench.compare;
 
+import io.holdfast.cli.common.Table;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Cells, and how they look as text and as Markdown. The first columns are words, the others
  * figures.
  */
-final class Table {
+final class ReportTable {
   private final String title;
   private final int words;
   private final List<String> header;
@@ -20,7 +22,7 @@ final class Table {
   /**
    * @param words number of leading columns that hold words
    */
-  Table(String title, int words, String... header) {
+  ReportTable(String title, int words, String... header) {
     this.title = title;
     this.words = words;
     this.header = List.of(header);
@@ -39,30 +41,11 @@ final class Table {
   }
 
   String text() {
-    StringBuilder text = new StringBuilder(title).append('\n');
-    line(text, header);
-    rows.forEach(row -> line(text, row));
-    return text.toString();
-  }
-
-  private void line(StringBuilder text, List<String> cells) {
-    for (int i = 0; i < cells.size(); i++) {
-      String padding = " ".repeat(width(i) - cells.get(i).length());
-      text.append(i == 0 ? "" : "  ");
-      text.append(i < words ? cells.get(i) + padding : padding + cells.get(i));
-    }
-    while (text.charAt(text.length() - 1) == ' ') {
-      text.setLength(text.length() - 1);
-    }
-    text.append('\n');
-  }
-
-  private int width(int column) {
-    return IntStream.concat(
-            IntStream.of(header.get(column).length()),
-            rows.stream().mapToInt(row -> row.get(column).length()))
-        .max()
-        .orElseThrow();
+    Table aligned = new Table(header.toArray(String[]::new)).rightAlignedFrom(words);
+    rows.forEach(row -> aligned.row(row.toArray()));
+    StringWriter text = new StringWriter();
+    aligned.print(new PrintWriter(text));
+    return title + "\n" + text;
   }
 
   String markdown() {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-class TableTest {
-  private final Table table = new Table("Pairs", 1, "system", "pairs/s");
+class ReportTableTest {
+  private final ReportTable table = new ReportTable("Pairs", 1, "system", "pairs/s");
 
   @Test
   void figuresStandBelowEachOther() {
