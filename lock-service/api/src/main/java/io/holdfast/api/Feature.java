@@ -22,8 +22,6 @@ public enum Feature {
    * that sessions lost. A repeated grant says whether it is still held.
    */
   RETENTION(4),
-  /** A peer names its cluster as soon as it knows it. */
-  CLUSTER_IDENTITY(4),
   /** Semaphores can be resized. */
   RESIZING(4),
   /** Cached holds: {@code cached} and {@code using}. */
@@ -35,14 +33,8 @@ public enum Feature {
   TRANSPARENT_TRIES(6),
   /** A reused request id is also noticed for a similar request. */
   SCRAMBLED_FINGERPRINTS(6),
-  /** Every member accepts any entry as the index of an answer. */
-  ANY_ANSWER_INDEX(6),
-  /** A member can move to another address. */
-  MEMBER_MOVES(6),
   /** A request can overtake waiting multi-locks, so waiting behind one closes no cycle. */
   OVERTAKING(7),
-  /** A request that declares no nesting overtakes a multi-lock only when it has to. */
-  PATIENT_OVERTAKING(8),
   /** An acquire can name a period, and a lock records the periods that succeeded. */
   PERIODS(8),
   /** A standby's attempt counts once it has confirmed its start, and a retry can be delayed. */

@@ -1,14 +1,14 @@
 package io.holdfast.api;
 
 /**
- * The options of an acquire with a period that need feature level 9.
+ * The options of an acquire with a period.
  *
  * @param retryDelayMillis how long the next attempt waits if this one fails; 0 for no delay
  * @param lateAfterMillis how long after its due time the job is late; 0 for the default
  * @param schedule for people, how the caller's own scheduler starts the job; may be empty
  * @param confirmsStart whether the client obeys {@link Attempt#unconfirmed} after a wait
  * @param confirmsEveryStart whether it does so for an immediate grant too. It implies {@code
- *     confirmsStart}, and needs feature level 10
+ *     confirmsStart}
  */
 public record JobOptions(
     long retryDelayMillis,
@@ -37,7 +37,7 @@ public record JobOptions(
     confirmsStart |= confirmsEveryStart;
   }
 
-  /** The options of feature level 9. */
+  /** Options that confirm no immediate grant. */
   public JobOptions(
       long retryDelayMillis, long lateAfterMillis, String schedule, boolean confirmsStart) {
     this(retryDelayMillis, lateAfterMillis, schedule, confirmsStart, false);
@@ -62,9 +62,5 @@ public record JobOptions(
 
   public JobOptions confirmingEveryStart() {
     return new JobOptions(retryDelayMillis, lateAfterMillis, schedule, true, true);
-  }
-
-  JobOptions forLevelNine() {
-    return new JobOptions(retryDelayMillis, lateAfterMillis, schedule, confirmsStart);
   }
 }

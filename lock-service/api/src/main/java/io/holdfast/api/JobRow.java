@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param holder who holds the lock now, for a period or for none; or null
  * @param waiters the head of the queue, at most {@link #WAITERS_MAX}
  * @param waiting length of the queue
- * @param status null from a peer that does not support feature level 9
+ * @param status null if the peer sent none
  */
 public record JobRow(
     String lock,

@@ -14,9 +14,6 @@ public final class Limits {
   /** The lowest level that a peer must support for this version to work with it. */
   public static final int FEATURE_LEVEL_MIN = 10;
 
-  /** The level of {@link Feature#CACHING}. */
-  public static final int CACHE_LEVEL = 5;
-
   /**
    * How long a try, or a shorter wait, is queued while the cached holds in its way are recalled.
    */

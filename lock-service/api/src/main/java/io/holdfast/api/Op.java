@@ -150,16 +150,6 @@ public enum Op {
     return growing;
   }
 
-  /** The refusal while a member of the cluster does not know this operation. */
-  public Reply.Failed notInForce() {
-    return Reply.Failed.of(
-        ErrorCode.INVALID_REQUEST,
-        "op",
-        wireName,
-        wireName
-            + " is not available yet: a peer of the cluster runs an older version; upgrade all peers");
-  }
-
   static @Nullable Op byName(String wireName) {
     return BY_NAME.get(wireName);
   }

@@ -63,19 +63,6 @@ public record PeriodRequest(
     return new PeriodRequest(atMillis, calendar, nextMillis, maxAttempts, cron, other);
   }
 
-  /**
-   * A request for the same period that a peer of this feature level can read. A retry delay is
-   * kept, so that such a peer refuses it rather than ignores it.
-   */
-  public PeriodRequest forLevel(int level) {
-    if (Feature.JOB_HISTORY.isIn(level)) {
-      return Feature.EVERY_START_CONFIRMED.isIn(level) ? this : with(options.forLevelNine());
-    }
-    PeriodRequest named =
-        cron == null ? this : new PeriodRequest(periodMillis(), null, endMillis(), maxAttempts);
-    return named.with(JobOptions.NONE.withRetryDelay(options.retryDelayMillis()));
-  }
-
   /** Its calendar of either kind; null if the caller's own scheduler names the period. */
   public @Nullable Schedule schedule() {
     return cron == null ? calendar : cron;

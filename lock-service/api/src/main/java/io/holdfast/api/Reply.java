@@ -21,10 +21,9 @@ public sealed interface Reply {
    *
    * @param peer name of the peer that answers
    * @param leader who leads as far as the peer knows, or null
-   * @param level {@link Limits#FEATURE_LEVEL} of the peer; 0 from peers of the first release, which
-   *     refuse newer fields
+   * @param level {@link Limits#FEATURE_LEVEL} of the peer; 0 if it does not say
    * @param cluster the identity of the cluster, drawn when it was bootstrapped or restored; null if
-   *     the peer does not know it yet, or is below level 4
+   *     the peer does not know it yet
    * @param enabledLevel the feature level that the cluster has enabled, as far as the peer has
    *     applied the log; 0 if the peer does not say
    */
@@ -59,10 +58,9 @@ public sealed interface Reply {
    * Answers {@link Request.KeepAlive}.
    *
    * @param ttlMillis the session lives at least this long after the keep-alive was sent
-   * @param index no grant with a higher log index was committed when the keep-alive was sent; 0
-   *     from a peer below level 4
+   * @param index no grant with a higher log index was committed when the keep-alive was sent
    * @param lost holds of the session that were revoked or ended by their longest time, oldest
-   *     first. Each is listed until its holder releases it. Empty below feature level 4
+   *     first. Each is listed until its holder releases it
    * @param lostOmitted how many were dropped from that list because it was full, since the session
    *     was opened
    */
@@ -99,8 +97,8 @@ public sealed interface Reply {
    * Answers {@link Request.Attach}.
    *
    * @param holds every lock the session holds, as of the answer; null if there are more than {@link
-   *     Limits#HOLDS_TOLD_MAX}, or from an older peer. If a hold is missing here, it was taken from
-   *     the client while it was not attached
+   *     Limits#HOLDS_TOLD_MAX}. If a hold is missing here, it was taken from the client while it
+   *     was not attached
    */
   record Attached(long session, @Nullable List<Grant> holds) implements Reply {
     public Attached {
@@ -120,7 +118,7 @@ public sealed interface Reply {
    * @param session the session that holds it (tells a caller that had none)
    * @param index log index of the grant
    * @param held false if the hold has ended since, true if a repeated grant still stands; null for
-   *     a new grant, and from a peer below level 4
+   *     a new grant
    * @param cached whether the client may keep the hold until an {@link Event.Recall}
    * @param attempt null if the acquire named no period
    */
@@ -313,7 +311,7 @@ public sealed interface Reply {
    * @param outcome the result for the acquire
    * @param grants locks that were granted before the withdrawal, which the client must release;
    *     empty unless the outcome is {@link CancelOutcome#GRANTED}
-   * @param index log index of the grants; 0 without grants, and from a peer below level 4
+   * @param index log index of the grants; 0 without grants
    * @param held whether all these holds still stand; null where the index is 0
    * @param attempt of the grant, if the acquire named a period; otherwise null
    * @param skip how the acquire had ended, if it named a period; otherwise null

@@ -84,18 +84,8 @@ public sealed interface Request {
     return this;
   }
 
-  /** The same request for a peer of this level; see {@link PeriodRequest#forLevel}. */
-  default Request withPeriodFor(int level) {
-    return this;
-  }
-
   /** The same request without the optional fields of {@link Feature#REVOCATION_DELAY}. */
   default Request withoutRevocationDelay() {
-    return this;
-  }
-
-  /** The same request without the fields of {@link Feature#CACHING}. */
-  default Request withoutCaching() {
     return this;
   }
 
@@ -282,44 +272,6 @@ public sealed interface Request {
     }
 
     @Override
-    public Acquire withPeriodFor(int level) {
-      return new Acquire(
-          session,
-          ttlMillis,
-          requestId,
-          acknowledgedBelow,
-          lock,
-          owner,
-          mode,
-          waitMillis,
-          holdMillis,
-          waiter,
-          traceparent,
-          cached,
-          using,
-          period == null ? null : period.forLevel(level));
-    }
-
-    @Override
-    public Acquire withoutCaching() {
-      return new Acquire(
-          session,
-          ttlMillis,
-          requestId,
-          acknowledgedBelow,
-          lock,
-          owner,
-          mode,
-          waitMillis,
-          holdMillis,
-          waiter,
-          traceparent,
-          false,
-          List.of(),
-          period);
-    }
-
-    @Override
     public Op op() {
       return Op.ACQUIRE;
     }
@@ -408,20 +360,6 @@ public sealed interface Request {
     }
 
     @Override
-    public AcquireAll withoutCaching() {
-      return new AcquireAll(
-          session,
-          requestId,
-          acknowledgedBelow,
-          locks,
-          owner,
-          waitMillis,
-          holdMillis,
-          waiter,
-          traceparent);
-    }
-
-    @Override
     public Op op() {
       return Op.ACQUIRE_ALL;
     }
@@ -446,7 +384,7 @@ public sealed interface Request {
    * Releases a hold; refused unless session and token name a current hold.
    *
    * @param acknowledgedBelow as in {@link Acquire}
-   * @param owner ignored, except by peers of the first release, which need that of the acquire
+   * @param owner does not select the hold, but a retry must repeat it
    * @param keepMillis how long the lock stays taken after its holder is done; 0 frees it now
    * @param outcome of the run, if the hold has a period, and otherwise ignored; null counts as
    *     {@link RunOutcome#FAILED}
@@ -549,14 +487,6 @@ public sealed interface Request {
     public Release withoutRevocationDelay() {
       return new Release(
           session, requestId, acknowledgedBelow, lock, owner, token, keepMillis, outcome, exitCode);
-    }
-
-    @Override
-    public Release withPeriodFor(int level) {
-      return Feature.JOB_HISTORY.isIn(level)
-          ? this
-          : new Release(
-              session, requestId, acknowledgedBelow, lock, owner, token, keepMillis, outcome);
     }
   }
 

@@ -100,7 +100,7 @@ final class FormerOwners {
     return new CommandResult.Queued(wait.position());
   }
 
-  static @Nullable Wait waitOf(Actor owner, LockRecord lock) {
+  private static @Nullable Wait waitOf(Actor owner, LockRecord lock) {
     for (Wait wait : owner.waitsByPlace()) {
       if (wait.isFor(lock)) {
         return wait;

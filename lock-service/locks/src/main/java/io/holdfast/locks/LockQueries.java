@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.locks.command.Command;
+import io.holdfast.locks.command.CommandResult;
 import io.holdfast.locks.command.HoldRef;
 import io.holdfast.locks.command.LockName;
 import io.holdfast.locks.view.HoldView;
@@ -26,6 +27,13 @@ public final class LockQueries {
   /** The lock, if it is remembered. */
   public Optional<LockView> find(LockName name) {
     return Optional.ofNullable(step.state().locks.get(name)).map(LockRecord::view);
+  }
+
+  /** The answer to the forced release with this nonce, as long as it is remembered. */
+  public Optional<CommandResult.ForceReleased> forcedBefore(String nonce) {
+    return step.state().adminAnswers.get(nonce) instanceof CommandResult.ForceReleased answer
+        ? Optional.of(answer)
+        : Optional.empty();
   }
 
   /**

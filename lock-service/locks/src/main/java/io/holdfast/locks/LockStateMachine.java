@@ -35,7 +35,6 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   private final JobQueries jobs;
   private final TimerQueries timers;
   private final CapacityQueries capacity;
-  private final OlderPeers olderPeers;
   private State state = new State();
 
   public LockStateMachine() {
@@ -55,7 +54,6 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     jobs = new JobQueries(step);
     timers = new TimerQueries(step);
     capacity = new CapacityQueries(step, sizes);
-    olderPeers = new OlderPeers(step);
   }
 
   @Override
@@ -157,10 +155,6 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
 
   public CapacityQueries capacity() {
     return capacity;
-  }
-
-  public OlderPeers olderPeers() {
-    return olderPeers;
   }
 
   /** The waits that can be overtaken at the feature level in force, by their places. */

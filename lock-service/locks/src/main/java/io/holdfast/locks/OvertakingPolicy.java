@@ -1,6 +1,5 @@
 package io.holdfast.locks;
 
-import io.holdfast.api.Feature;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.LockEvent.RequestRef;
 import java.util.ArrayList;
@@ -39,7 +38,7 @@ public final class OvertakingPolicy {
   private static final long REST_NANOS_PER_STEP = 2_000;
 
   private final LockStateMachine machine;
-  private final long pauseMillis;
+  private final long pauseNanos;
   private final int sliceWaitsMax;
   private final ToLongFunction<RequestRef> untilTimeout;
 
@@ -71,7 +70,7 @@ public final class OvertakingPolicy {
       int sliceWaitsMax) {
     this.sliceWaitsMax = sliceWaitsMax;
     this.machine = machine;
-    this.pauseMillis = Math.min(pauseMillis, Command.WAIT_MILLIS_MAX);
+    this.pauseNanos = Math.min(pauseMillis, Command.WAIT_MILLIS_MAX) * MILLI;
     this.untilTimeout = untilTimeout;
   }
 
@@ -161,11 +160,6 @@ public final class OvertakingPolicy {
     turns.clear();
   }
 
-  /** Below this level there is no pause, so that old and new leaders decide alike. */
-  private long pauseNanos() {
-    return Feature.PATIENT_OVERTAKING.isIn(machine.level()) ? pauseMillis * MILLI : 0;
-  }
-
   /** Whether that much time is left. If so, the leader looks again after it. */
   private boolean isAhead(long nanos) {
     untilChangeNanos = Math.min(untilChangeNanos, nanos > 0 ? nanos : NEVER);
@@ -201,7 +195,7 @@ public final class OvertakingPolicy {
         firstLostNanos = wasLost ? firstLostNanos : lookedNanos;
         wasLost = true;
         long doubled = Math.max(PAUSE_NANOS, lookedNanos - firstLostNanos);
-        protectedUntilNanos = lookedNanos + Math.max(pauseNanos(), doubled);
+        protectedUntilNanos = lookedNanos + Math.max(pauseNanos, doubled);
       }
     }
   }
@@ -223,8 +217,8 @@ public final class OvertakingPolicy {
         if (turn == null) {
           firstImpassable = it.wait.queuedAt;
         } else {
-          long untilDue = Math.min(untilUrgentBehind, turn.beganNanos + pauseNanos() - lookedNanos);
-          if (pauseNanos() < 0 || isAhead(Math.min(untilDue, untilUrgent))) {
+          long untilDue = Math.min(untilUrgentBehind, turn.beganNanos + pauseNanos - lookedNanos);
+          if (pauseNanos < 0 || isAhead(Math.min(untilDue, untilUrgent))) {
             firstPausing = it.wait.queuedAt;
           } else if (isAhead(Math.max(untilDue, turn.protectedUntilNanos - lookedNanos))) {
             firstProtected = it.wait.queuedAt;

@@ -20,10 +20,9 @@
  *       {@code StateBuilder} reads it, and {@code Invariants} checks the result.
  *   <li><b>Reading.</b> {@link io.holdfast.locks.LockQueries} and the other query classes copy from
  *       the state into the records of {@link io.holdfast.locks.view}.
- *   <li><b>The leader's policies.</b> {@link io.holdfast.locks.OvertakingPolicy} and {@link
- *       io.holdfast.locks.OlderPeers} read the state to choose what the leader proposes. They
- *       decide nothing during an apply, so they may use a clock, and may change without a feature
- *       level.
+ *   <li><b>The leader's policy.</b> {@link io.holdfast.locks.OvertakingPolicy} reads the state to
+ *       choose what the leader proposes. It decides nothing during an apply, so it may use a clock,
+ *       and may change without a feature level.
  * </ul>
  *
  * <p>This package uses {@code view}, {@code codec} and {@code command}, in this order, and none of

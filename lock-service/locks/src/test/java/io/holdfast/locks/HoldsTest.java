@@ -6,6 +6,7 @@ import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Holder;
+import io.holdfast.api.Limits;
 import io.holdfast.locks.codec.CommandCodec;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
@@ -178,42 +179,20 @@ class HoldsTest {
             "billing",
             AcquireMode.exclusive(),
             Command.WAIT_FOR_EVER);
-    CommandResult granted = old.apply(old.machine.olderPeers().worded(ask));
-    assertThat(old.apply(old.machine.olderPeers().worded(ask)))
-        .isEqualTo(new CommandResult.Repeated(granted));
+    CommandResult granted = old.apply(ask);
     Command.Acquire other =
         new Command.Acquire(
             old.next(session), ask.lock(), "billing", ask.mode(), Command.WAIT_FOR_EVER);
-    assertThat(old.apply(old.machine.olderPeers().worded(other)))
-        .as("competes")
-        .isEqualTo(new CommandResult.Queued(0));
+    assertThat(old.apply(other.former())).as("competes").isEqualTo(new CommandResult.Queued(0));
     Command release =
         new Command.Release(old.next(session), ask.lock(), "billing", new FencingToken(1));
-    CommandResult released = old.apply(old.machine.olderPeers().worded(release));
+    CommandResult released = old.apply(release);
     assertThat(released).isInstanceOf(CommandResult.Released.class);
 
-    old.apply(new Command.Activate(1));
-    assertThat(old.apply(old.machine.olderPeers().worded(ask)))
-        .isEqualTo(new CommandResult.Repeated(granted));
-    assertThat(old.apply(old.machine.olderPeers().worded(release)))
-        .isEqualTo(new CommandResult.Repeated(released));
-  }
-
-  @Test
-  void aRequestThatWaitsSinceTheFirstReleaseKeepsItsWords() {
-    Machine old = new Machine();
-    long session = old.open();
-    old.lock(session, "a");
-    Command.Acquire ask =
-        new Command.Acquire(
-            old.next(session),
-            LockName.of("a"),
-            "billing",
-            AcquireMode.exclusive(),
-            Command.WAIT_FOR_EVER);
-    old.apply(ask);
-    assertThat(old.apply(old.machine.olderPeers().worded(ask)))
-        .isEqualTo(new CommandResult.Queued(0));
+    old.apply(new Command.Activate(Limits.FEATURE_LEVEL_MIN));
+    assertThat(old.apply(other)).isInstanceOf(CommandResult.Repeated.class);
+    assertThat(old.apply(ask)).isEqualTo(new CommandResult.Repeated(granted));
+    assertThat(old.apply(release)).isEqualTo(new CommandResult.Repeated(released));
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.holdfast.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
-import io.holdfast.api.Feature;
+import io.holdfast.api.Limits;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.LockName;
 import java.util.Optional;
@@ -18,7 +18,7 @@ class MultiLockStallTest {
 
   @BeforeEach
   void holdA() {
-    locks.apply(new Command.Activate(Feature.PATIENT_OVERTAKING.level()));
+    locks.apply(new Command.Activate(Limits.FEATURE_LEVEL_MIN));
     holder = locks.open();
     stranger = locks.open();
     locks.lock(holder, "a");

@@ -391,7 +391,7 @@ public final class LeaderRequests {
         && call.request().requestId() instanceof RequestId.Key id) {
       return context
           .machine()
-          .olderPeers()
+          .locks()
           .forcedBefore(id.key())
           .filter(answer -> answer.lock().equals(force.lock()))
           .map(CommandResult.Repeated::new);
