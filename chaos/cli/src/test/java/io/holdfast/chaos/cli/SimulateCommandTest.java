@@ -135,13 +135,6 @@ class SimulateCommandTest {
   }
 
   @Test
-  void aFaultAnswersToItsFormerName() {
-    assertThat(simulate("--seeds", "4", "--trace", "--faults", "crash", "--fault-millis", "3000"))
-        .isZero();
-    assertThat(out.toString()).contains("kill at");
-  }
-
-  @Test
   void aTraceTellsWhatHappened() {
     assertThat(simulate("--seeds", "4", "--trace", "--faults", "kill", "--fault-millis", "3000"))
         .isZero();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ProcessRunTest {
   /** The last release of an earlier feature level, which must refuse upgraded data. */
-  private static final String FORMER_RELEASE = "6c809d10";
+  private static final String FORMER_RELEASE = "224ef326";
 
   private static final Progress SILENT =
       new Progress() {

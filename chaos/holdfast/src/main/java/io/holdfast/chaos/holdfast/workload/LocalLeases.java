@@ -160,7 +160,7 @@ final class LocalLeases {
         ? Optional.empty()
         : Optional.of(
             ("%d leases reused a cached hold and %d holds were recalled, at least %d of each are"
-                    + " required; caching needs feature level 5")
+                    + " required")
                 .formatted(reuses, recalls, EVIDENCE_MIN));
   }
 }
