@@ -46,8 +46,7 @@ import picocli.CommandLine.Spec;
           + " of holders and standbys are lower bounds.",
       "",
       "With --state, --search or --check, each job has one line that ends with its recent periods,"
-          + " oldest first: + succeeded, F failed, M missed, R repaired, > running, . pending."
-          + " These options and --history need peers that support feature level 9.",
+          + " oldest first: + succeeded, F failed, M missed, R repaired, > running, . pending.",
       "",
       "Examples:",
       "  holdfast jobs",

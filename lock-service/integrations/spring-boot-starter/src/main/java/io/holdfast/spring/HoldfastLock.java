@@ -133,8 +133,7 @@ public @interface HoldfastLock {
 
   /**
    * With {@link #oncePerPeriod}, how long after a failed attempt the next one may begin on any
-   * instance, from {@code "0s"} to one day. A standby's {@link #waitFor} must cover it. A delay
-   * needs feature level 9.
+   * instance, from {@code "0s"} to one day. A standby's {@link #waitFor} must cover it.
    */
   String retryDelay() default "0s";
 

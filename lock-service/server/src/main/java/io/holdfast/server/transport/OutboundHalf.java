@@ -114,7 +114,8 @@ final class OutboundHalf {
 
   /**
    * Counts one check, and returns whether to close the connection. Silence alone does not close one
-   * that has never had a greeting, because earlier releases do not greet.
+   * that has never had a greeting: it may lead to another cluster of the same id, which Raft must
+   * be able to report.
    */
   synchronized boolean check() {
     responded |= replied;
