@@ -56,13 +56,8 @@ public final class OvertakingPolicy {
   /**
    * @param pauseMillis negative if only declared nesting overtakes
    * @param untilTimeout the nanoseconds that are left of a bounded wait
+   * @param sliceWaitsMax how many multi-locks one look follows; 1 or more
    */
-  public OvertakingPolicy(
-      LockStateMachine machine, long pauseMillis, ToLongFunction<RequestRef> untilTimeout) {
-    this(machine, pauseMillis, untilTimeout, SLICE_WAITS_MAX);
-  }
-
-  /** The same with another size of a slice, 1 or more. */
   public OvertakingPolicy(
       LockStateMachine machine,
       long pauseMillis,
@@ -72,11 +67,6 @@ public final class OvertakingPolicy {
     this.machine = machine;
     this.pauseNanos = Math.min(pauseMillis, Command.WAIT_MILLIS_MAX) * MILLI;
     this.untilTimeout = untilTimeout;
-  }
-
-  /** A policy with a pause of 0, which knows no time limits. */
-  public OvertakingPolicy(LockStateMachine machine) {
-    this(machine, 0, request -> NEVER);
   }
 
   /** The time until {@link #takeDue} has work, if no entry is applied meanwhile. */

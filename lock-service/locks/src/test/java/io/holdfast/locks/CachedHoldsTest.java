@@ -40,7 +40,16 @@ class CachedHoldsTest {
   private Command.Acquire cached(
       long session, String lock, AcquireMode mode, long waitMillis, HoldRef... using) {
     return new Command.Acquire(
-        m.next(session), LockName.of(lock), "o", mode, waitMillis, 0, "t", true, List.of(using));
+        m.next(session),
+        LockName.of(lock),
+        "o",
+        mode,
+        waitMillis,
+        0,
+        "t",
+        true,
+        List.of(using),
+        null);
   }
 
   private CommandResult cache(long session, String lock, HoldRef... using) {
@@ -165,7 +174,9 @@ class CachedHoldsTest {
   @Test
   void aLockThatStaysTakenIsNotCached() {
     cache(x, "a");
-    m.apply(new Command.Release(m.next(x), A, "o", new FencingToken(1), 1_000));
+    m.apply(
+        new Command.Release(
+            m.next(x), A, "o", new FencingToken(1), 1_000, null, null, false, false));
     assertThat(holders()).singleElement().matches(it -> it.kept() && !it.cached());
     assertThat(m.attempt(y, "a")).isInstanceOf(CommandResult.Busy.class);
   }

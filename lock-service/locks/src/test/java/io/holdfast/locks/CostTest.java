@@ -154,14 +154,14 @@ class CostTest {
         }
         case GIVE_BACK ->
             apply(
-                new Command.Release(
+                TestCommands.release(
                     request(session(given)), LockName.of(name(given++)), "o", new FencingToken(1)),
                 false);
       }
     }
 
     private void open() {
-      apply(new Command.OpenSession(name(sessions.size()), 60_000, "", ""), false);
+      apply(TestCommands.open(name(sessions.size()), 60_000, "", ""), false);
       sessions.add(machine.index());
     }
 
@@ -189,7 +189,7 @@ class CostTest {
     private void acquire(
         long session, String lock, AcquireMode mode, Phase phase, boolean mayWait) {
       apply(
-          new Command.Acquire(
+          TestCommands.acquire(
               request(session),
               LockName.of(lock),
               "o",
@@ -207,7 +207,13 @@ class CostTest {
       }
       apply(
           new Command.AcquireAll(
-              request(session), "o", items, Command.WAIT_FOR_EVER, 0, actor(phase, session)),
+              request(session),
+              "o",
+              items,
+              Command.WAIT_FOR_EVER,
+              0,
+              actor(phase, session),
+              List.of()),
           true);
     }
 

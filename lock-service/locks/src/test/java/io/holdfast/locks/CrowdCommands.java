@@ -121,7 +121,9 @@ final class CrowdCommands {
     RunOutcome outcome = hold.lock().value().startsWith("job/") ? ran : null;
     long keepMillis = dice == 2 ? 500 : 0;
     return remember(
-        request, new Command.Release(request, hold.lock(), "o", token, keepMillis, outcome, null));
+        request,
+        new Command.Release(
+            request, hold.lock(), "o", token, keepMillis, outcome, null, false, false));
   }
 
   private Command acquire(Request request) {

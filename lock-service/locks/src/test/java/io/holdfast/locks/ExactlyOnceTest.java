@@ -64,7 +64,7 @@ class ExactlyOnceTest {
     m.acquire(Request.of(session, 1), "a", AcquireMode.exclusive());
     m.acquire(new Request(session, RequestId.of(9), 5), "b", AcquireMode.exclusive());
     m.apply(
-        new Command.Release(Request.of(session, 10), LockName.of("a"), "o", new FencingToken(1)));
+        TestCommands.release(Request.of(session, 10), LockName.of("a"), "o", new FencingToken(1)));
     assertThat(m.acquire(Request.of(session, 1), "a", AcquireMode.exclusive()))
         .isEqualTo(new CommandResult.RequestTooOld(RequestId.of(1), 5));
     assertThat(m.holders("a")).isEmpty();
@@ -109,7 +109,7 @@ class ExactlyOnceTest {
   @Test
   void aRetriedOpeningReturnsTheSameSessionUntilItsEndIsForgotten() {
     m.limit(Limit.ENDED_SESSIONS, 1);
-    Command open = new Command.OpenSession("n", 10_000, "", "");
+    Command open = TestCommands.open("n", 10_000, "", "");
     long session = m.index + 1;
     CommandResult opened = new CommandResult.SessionOpened(session, 10_000);
     assertThat(m.apply(open)).isEqualTo(opened);
@@ -123,16 +123,16 @@ class ExactlyOnceTest {
 
   @Test
   void anotherPrincipalsNonceOpensAnotherSession() {
-    m.apply(new Command.OpenSession("n", 10_000, "", "alice"));
-    CommandResult other = m.apply(new Command.OpenSession("n", 10_000, "", "eve"));
+    m.apply(TestCommands.open("n", 10_000, "", "alice"));
+    CommandResult other = m.apply(TestCommands.open("n", 10_000, "", "eve"));
     assertThat(other).isEqualTo(new CommandResult.SessionOpened(m.index, 10_000));
   }
 
   @Test
   void theTtlIsBroughtBetweenFloorAndCeiling() {
-    m.apply(new Command.OpenSession("short", 1, "", ""));
+    m.apply(TestCommands.open("short", 1, "", ""));
     assertThat(m.machine.sessions().find(m.index).orElseThrow().ttlMillis()).isEqualTo(1_000);
-    m.apply(new Command.OpenSession("long", Long.MAX_VALUE, "", ""));
+    m.apply(TestCommands.open("long", Long.MAX_VALUE, "", ""));
     assertThat(m.machine.sessions().find(m.index).orElseThrow().ttlMillis()).isEqualTo(86_400_000);
   }
 

@@ -137,7 +137,15 @@ class GeneratedPeriodsTest {
     if (command instanceof Command.Release it) {
       RunOutcome outcome = REPORTED[random.nextInt(REPORTED.length)];
       return new Command.Release(
-          it.request(), it.lock(), it.owner(), it.token(), it.keepMillis(), outcome);
+          it.request(),
+          it.lock(),
+          it.owner(),
+          it.token(),
+          it.keepMillis(),
+          outcome,
+          null,
+          false,
+          false);
     }
     return command;
   }

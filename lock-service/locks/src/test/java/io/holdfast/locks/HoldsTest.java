@@ -39,7 +39,7 @@ class HoldsTest {
   private CommandResult acquire(
       long session, String lock, long holdMillis, @Nullable String actor) {
     return m.apply(
-        new Command.Acquire(
+        TestCommands.acquire(
             m.next(session),
             LockName.of(lock),
             "billing",
@@ -52,7 +52,15 @@ class HoldsTest {
   private CommandResult release(long session, String lock, long token, long keepMillis) {
     return m.apply(
         new Command.Release(
-            m.next(session), LockName.of(lock), "billing", new FencingToken(token), keepMillis));
+            m.next(session),
+            LockName.of(lock),
+            "billing",
+            new FencingToken(token),
+            keepMillis,
+            null,
+            null,
+            false,
+            false));
   }
 
   private CommandResult end(String lock, long token) {
@@ -129,7 +137,15 @@ class HoldsTest {
     assertThat(
             mixed.apply(
                 new Command.Release(
-                    mixed.next(session), LockName.of("a"), "o", new FencingToken(1), 20_001)))
+                    mixed.next(session),
+                    LockName.of("a"),
+                    "o",
+                    new FencingToken(1),
+                    20_001,
+                    null,
+                    null,
+                    false,
+                    false)))
         .isEqualTo(new CommandResult.LimitExceeded("ttlCeilingMillis", 20_001, 20_000));
   }
 
@@ -185,7 +201,7 @@ class HoldsTest {
             old.next(session), ask.lock(), "billing", ask.mode(), Command.WAIT_FOR_EVER);
     assertThat(old.apply(other.former())).as("competes").isEqualTo(new CommandResult.Queued(0));
     Command release =
-        new Command.Release(old.next(session), ask.lock(), "billing", new FencingToken(1));
+        TestCommands.release(old.next(session), ask.lock(), "billing", new FencingToken(1));
     CommandResult released = old.apply(release);
     assertThat(released).isInstanceOf(CommandResult.Released.class);
 
@@ -201,7 +217,7 @@ class HoldsTest {
     long session = old.open();
     assertThat(
             old.apply(
-                new Command.Acquire(
+                TestCommands.acquire(
                     old.next(session),
                     LockName.of("a"),
                     "o",
@@ -226,7 +242,7 @@ class HoldsTest {
       result = acquire(y, "l" + locks, 0, null);
     }
     assertThat(((CommandResult.LimitExceeded) result).field()).isEqualTo("stateBytes");
-    assertThat(m.apply(new Command.OpenSession("n", 1, "x".repeat(1_000), "")))
+    assertThat(m.apply(TestCommands.open("n", 1, "x".repeat(1_000), "")))
         .isInstanceOf(CommandResult.LimitExceeded.class);
     // These displace the grants from the window, and the session retains them with their holds.
     for (int first = 0; first < 2 * locks; first++) {
@@ -258,7 +274,7 @@ class HoldsTest {
     assertThat(m.machine.capacity().counts().bytes())
         .as("the rest is for the answers of live sessions")
         .isLessThan((1L << 20) - (1L << 16));
-    assertThat(m.apply(new Command.OpenSession("n", 1, "x".repeat(1_000), "")))
+    assertThat(m.apply(TestCommands.open("n", 1, "x".repeat(1_000), "")))
         .isInstanceOf(CommandResult.SessionOpened.class);
   }
 
@@ -285,7 +301,7 @@ class HoldsTest {
 
   @Test
   void anAccountSaysWhatThePrincipalHas() {
-    m.apply(new Command.OpenSession("a", 10_000, "", "alice"));
+    m.apply(TestCommands.open("a", 10_000, "", "alice"));
     long alices = m.index;
     acquire(alices, "a", 0, null);
     acquire(alices, "b", 0, null);

@@ -73,7 +73,15 @@ class JobRecordsTest {
     void end(RunOutcome outcome, @Nullable Integer exitCode) {
       on.apply(
           new Command.Release(
-              on.next(session), acquire.lock(), "main", grant().token(), 0, outcome, exitCode));
+              on.next(session),
+              acquire.lock(),
+              "main",
+              grant().token(),
+              0,
+              outcome,
+              exitCode,
+              false,
+              false));
       on.close(session);
     }
   }

@@ -156,7 +156,7 @@ class LockingTest {
   @DisplayName("S165: a retried release gets its first answer, though another holds the lock now")
   void aRetriedReleaseGetsItsFirstAnswer() {
     m.lock(x, "a");
-    Command release = new Command.Release(m.next(x), LockName.of("a"), "o", new FencingToken(1));
+    Command release = TestCommands.release(m.next(x), LockName.of("a"), "o", new FencingToken(1));
     CommandResult first = m.apply(release);
     m.lock(y, "a");
     assertThat(first).isInstanceOf(CommandResult.Released.class);
@@ -353,7 +353,7 @@ class LockingTest {
             m.next(z), LockName.of("b"), "ow", AcquireMode.exclusive(), Command.NO_WAIT);
     assertThat(m.apply(longOwner)).isEqualTo(new CommandResult.LimitExceeded("ownerBytes", 2, 1));
     m.limit(Limit.SESSIONS, 3);
-    assertThat(m.apply(new Command.OpenSession("n", 1, "", "")))
+    assertThat(m.apply(TestCommands.open("n", 1, "", "")))
         .isEqualTo(new CommandResult.LimitExceeded("sessions", 4, 3));
   }
 }

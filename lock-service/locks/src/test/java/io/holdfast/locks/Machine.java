@@ -48,7 +48,7 @@ public final class Machine {
   }
 
   public long open() {
-    apply(new Command.OpenSession("nonce" + index, 10_000, "test", ""));
+    apply(TestCommands.open("nonce" + index, 10_000, "test", ""));
     return index;
   }
 
@@ -84,7 +84,7 @@ public final class Machine {
 
   CommandResult release(long session, String lock, long token) {
     return apply(
-        new Command.Release(next(session), LockName.of(lock), "o", new FencingToken(token)));
+        TestCommands.release(next(session), LockName.of(lock), "o", new FencingToken(token)));
   }
 
   CommandResult close(long session) {
@@ -107,6 +107,6 @@ public final class Machine {
   }
 
   public static CommandResult.Granted granted(String lock, long token, long index) {
-    return new CommandResult.Granted(LockName.of(lock), new FencingToken(token), index);
+    return new CommandResult.Granted(LockName.of(lock), new FencingToken(token), index, null);
   }
 }

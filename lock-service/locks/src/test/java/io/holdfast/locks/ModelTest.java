@@ -174,10 +174,12 @@ class ModelTest {
   /** The model knows no addresses. The service's tests check the clients of events. */
   private static LockEvent withoutClient(LockEvent event) {
     if (event instanceof LockEvent.Granted it) {
-      return new LockEvent.Granted(it.index(), it.request(), it.holder(), it.lock(), it.waited());
+      return new LockEvent.Granted(
+          it.index(), it.request(), it.holder(), it.lock(), it.waited(), LockEvent.Client.UNKNOWN);
     }
     return event instanceof LockEvent.Freed it
-        ? new LockEvent.Freed(it.index(), it.lock(), it.holder(), it.cause())
+        ? new LockEvent.Freed(
+            it.index(), it.lock(), it.holder(), it.cause(), LockEvent.Client.UNKNOWN)
         : event;
   }
 }

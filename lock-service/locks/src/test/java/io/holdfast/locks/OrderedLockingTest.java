@@ -216,9 +216,17 @@ class OrderedLockingTest {
     on.lockAll(on.open(), "a", "b");
     on.lock(holder, "b");
 
-    assertThat(new OvertakingPolicy(on.machine, PAUSE_MILLIS, it -> Long.MAX_VALUE).takeDue(0))
+    assertThat(
+            new OvertakingPolicy(
+                    on.machine,
+                    PAUSE_MILLIS,
+                    it -> Long.MAX_VALUE,
+                    OvertakingPolicy.SLICE_WAITS_MAX)
+                .takeDue(0))
         .isEmpty();
-    new OvertakingPolicy(on.machine).takeDue(0).forEach(on::apply);
+    new OvertakingPolicy(on.machine, 0, it -> Long.MAX_VALUE, OvertakingPolicy.SLICE_WAITS_MAX)
+        .takeDue(0)
+        .forEach(on::apply);
 
     assertThat(on.holders("b")).containsExactly(holder);
   }

@@ -54,7 +54,8 @@ class PeriodsTest {
   }
 
   private Command.Release end(long session, LockName lock, long token, RunOutcome outcome) {
-    return new Command.Release(on.next(session), lock, "main", new FencingToken(token), 0, outcome);
+    return new Command.Release(
+        on.next(session), lock, "main", new FencingToken(token), 0, outcome, null, false, false);
   }
 
   private long succeed(long period) {
@@ -145,7 +146,15 @@ class PeriodsTest {
     assertThat(
             on.apply(
                 new Command.Release(
-                    failed.request(), JOB, "main", failed.token(), 0, RunOutcome.SUCCEEDED)))
+                    failed.request(),
+                    JOB,
+                    "main",
+                    failed.token(),
+                    0,
+                    RunOutcome.SUCCEEDED,
+                    null,
+                    false,
+                    false)))
         .isInstanceOf(CommandResult.RequestIdReused.class);
   }
 
@@ -186,7 +195,10 @@ class PeriodsTest {
                 "main",
                 granted.token(),
                 0,
-                RunOutcome.SUCCEEDED),
+                RunOutcome.SUCCEEDED,
+                null,
+                false,
+                false),
             period + 900)
         : result;
   }
@@ -196,7 +208,7 @@ class PeriodsTest {
   @Test
   void aHundredThousandRecordsSurviveASnapshot() {
     int jobs = 100_000;
-    on.apply(new Command.OpenSession("host", 10_000, "12345@worker-17.example.com", ""));
+    on.apply(TestCommands.open("host", 10_000, "12345@worker-17.example.com", ""));
     long session = on.index;
     for (int job = 0; job < jobs; job++) {
       run(session, LockName.of("jobs/report-" + (100_000 + job)));
@@ -254,7 +266,9 @@ class PeriodsTest {
   void aKeptLockNamesItsClientAfterTheSessionAndASnapshot() {
     long session = on.open();
     on.lock(session, "job");
-    on.apply(new Command.Release(on.next(session), JOB, "o", new FencingToken(1), 1_000));
+    on.apply(
+        new Command.Release(
+            on.next(session), JOB, "o", new FencingToken(1), 1_000, null, null, false, false));
     on.close(session);
 
     LockStateMachine restored = Snapshots.restore(Snapshots.bytes(on.machine));

@@ -172,7 +172,7 @@ public final class RandomCommands {
 
   private Command acquire() {
     LockName lock = lock();
-    return new Command.Acquire(
+    return TestCommands.acquire(
         request(), lock, owner(), mode(lock), waitMillis(), holdMillis(), actor());
   }
 
@@ -183,7 +183,13 @@ public final class RandomCommands {
       items.put(lock, new Command.Item(lock, mode(lock)));
     }
     return new Command.AcquireAll(
-        request(), owner(), List.copyOf(items.values()), waitMillis(), holdMillis(), actor());
+        request(),
+        owner(),
+        List.copyOf(items.values()),
+        waitMillis(),
+        holdMillis(),
+        actor(),
+        List.of());
   }
 
   private boolean isActive() {
@@ -223,7 +229,7 @@ public final class RandomCommands {
     long session = session();
     List<HoldView> held = machine.sessions().holds(session);
     if (held.isEmpty() || random.nextInt(10) == 0) {
-      return new Command.Release(request(), lock(), owner(), token());
+      return TestCommands.release(request(), lock(), owner(), token());
     }
     HoldView one = held.get(random.nextInt(held.size()));
     return new Command.Release(

@@ -764,7 +764,9 @@ final class ReferenceModel {
     held.endsAfterMillis = wait.holdMillis();
     held.timedAt = index;
     holds.add(held);
-    events.add(new LockEvent.Granted(index, ref, held.holder, lock.name, waited));
+    events.add(
+        new LockEvent.Granted(
+            index, ref, held.holder, lock.name, waited, LockEvent.Client.UNKNOWN));
     if (held.endsAfterMillis > 0) {
       events.add(new LockEvent.HoldTimed(index, held.timed()));
     }
@@ -776,7 +778,8 @@ final class ReferenceModel {
         held.stream()
             .map(
                 one ->
-                    new CommandResult.Granted(one.lock, one.holder.token(), one.holder.grantedAt()))
+                    new CommandResult.Granted(
+                        one.lock, one.holder.token(), one.holder.grantedAt(), null))
             .toList();
     return all ? new CommandResult.GrantedAll(grants) : grants.get(0);
   }
@@ -840,7 +843,11 @@ final class ReferenceModel {
     touch(held.lock);
     events.add(
         new LockEvent.Freed(
-            index, held.lock, held.holder, held.holder.revoked() ? FreeCause.DELAY_ENDED : cause));
+            index,
+            held.lock,
+            held.holder,
+            held.holder.revoked() ? FreeCause.DELAY_ENDED : cause,
+            LockEvent.Client.UNKNOWN));
     if (held.value != null) {
       events.add(
           new LockEvent.ValueChanged(index, held.lock, held.holder.token(), Optional.empty()));
@@ -864,7 +871,8 @@ final class ReferenceModel {
             new RequestRef(wait.session(), wait.request()),
             wait.owner(),
             wait.items().stream().map(Item::lock).toList(),
-            reason));
+            reason,
+            null));
     if (reason != WaitEnd.SESSION_ENDED) {
       remember(
           java.util.Objects.requireNonNull(session(wait.session())),
@@ -906,7 +914,7 @@ final class ReferenceModel {
   }
 
   private void revoke(Held held, FreeCause cause) {
-    events.add(new LockEvent.Freed(index, held.lock, held.holder, cause));
+    events.add(new LockEvent.Freed(index, held.lock, held.holder, cause, LockEvent.Client.UNKNOWN));
     keep(
         held,
         java.util.Objects.requireNonNull(session(held.holder.session())).ttlMillis,

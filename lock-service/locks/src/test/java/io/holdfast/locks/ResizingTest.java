@@ -47,7 +47,7 @@ class ResizingTest {
   }
 
   private Command asThread(Request request, String thread, LockName lock, AcquireMode mode) {
-    return new Command.Acquire(request, lock, "o", mode, Command.WAIT_FOR_EVER, 0, thread);
+    return TestCommands.acquire(request, lock, "o", mode, Command.WAIT_FOR_EVER, 0, thread);
   }
 
   @Test

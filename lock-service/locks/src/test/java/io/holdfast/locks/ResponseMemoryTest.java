@@ -84,13 +84,13 @@ class ResponseMemoryTest {
       if (!(result instanceof CommandResult.Granted grant)) {
         throw new AssertionError("request " + requests + " was answered with " + result);
       }
-      on.apply(new Command.Release(request(++requests), grant.lock(), "o", grant.token()));
+      on.apply(TestCommands.release(request(++requests), grant.lock(), "o", grant.token()));
       on.machine.drainEvents();
     }
   }
 
   private CommandResult open(String principal) {
-    return on.apply(new Command.OpenSession("n" + on.index, 10_000, "", principal));
+    return on.apply(TestCommands.open("n" + on.index, 10_000, "", principal));
   }
 
   private List<Replica> replicas(String principal, Form form, int count, int locksEach) {
@@ -223,7 +223,7 @@ class ResponseMemoryTest {
     Replica replica = new Replica("app", form);
     LockName name = LockName.of("x".repeat(400));
     for (int number = 2; number < 202; number++) {
-      on.apply(new Command.Release(replica.request(number), name, "o", new FencingToken(1)));
+      on.apply(TestCommands.release(replica.request(number), name, "o", new FencingToken(1)));
     }
     assertThat(bytes()).isGreaterThan(200 * 800);
 

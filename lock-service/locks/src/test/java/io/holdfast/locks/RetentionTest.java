@@ -42,7 +42,7 @@ class RetentionTest {
   }
 
   private Command release(Request request, String lock, long token) {
-    return new Command.Release(request, LockName.of(lock), "o", new FencingToken(token));
+    return TestCommands.release(request, LockName.of(lock), "o", new FencingToken(token));
   }
 
   /** Other requests of the session, and then a restore from a snapshot. */
@@ -71,7 +71,7 @@ class RetentionTest {
   private void fillState() {
     CommandResult opened;
     do {
-      Command open = new Command.OpenSession("n" + m.index, 10_000, "x".repeat(1_000), "");
+      Command open = TestCommands.open("n" + m.index, 10_000, "x".repeat(1_000), "");
       opened = m.machine.apply(new EntryId(1, ++m.index), open);
     } while (opened instanceof CommandResult.SessionOpened);
   }
@@ -190,7 +190,7 @@ class RetentionTest {
     activate(4);
     m.lock(session, "a");
     m.apply(
-        new Command.Acquire(
+        TestCommands.acquire(
             m.next(session), LockName.of("b"), "o", AcquireMode.exclusive(), 0, 1, null));
     m.apply(new Command.ForceRelease("n", LockName.of("a")));
     m.apply(new Command.EndHolds(1, List.of(new HoldRef(LockName.of("b"), new FencingToken(1)))));

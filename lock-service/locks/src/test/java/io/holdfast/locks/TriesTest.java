@@ -55,7 +55,7 @@ class TriesTest {
         locks.length > 1
             ? new Command.AcquireAll(request, "o", items, waitMillis, 0, "t", using)
             : new Command.Acquire(
-                request, first, "o", mode, waitMillis, 0, "t", mode.limit() == 0, using));
+                request, first, "o", mode, waitMillis, 0, "t", mode.limit() == 0, using, null));
   }
 
   /** In the order in which their timers fire. */

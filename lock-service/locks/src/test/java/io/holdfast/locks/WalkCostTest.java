@@ -58,7 +58,8 @@ class WalkCostTest {
       on.lock(on.open(), "a" + at);
       on.lockAll(on.open(), "a" + at, "b" + at);
     }
-    OvertakingPolicy policy = new OvertakingPolicy(on.machine);
+    OvertakingPolicy policy =
+        new OvertakingPolicy(on.machine, 0, it -> Long.MAX_VALUE, OvertakingPolicy.SLICE_WAITS_MAX);
 
     assertThat(policy.takeDue(0)).isEmpty();
 
@@ -87,7 +88,7 @@ class WalkCostTest {
 
     private void open() {
       counter.apply(
-          new Command.OpenSession("n" + counter.index(), 10_000, "", "p" + sessions.size() / 10));
+          TestCommands.open("n" + counter.index(), 10_000, "", "p" + sessions.size() / 10));
       sessions.add(counter.index());
     }
 
@@ -100,7 +101,7 @@ class WalkCostTest {
     }
 
     private void release(int at) {
-      counter.apply(new Command.Release(request(at), name(at), "o", new FencingToken(1)));
+      counter.apply(TestCommands.release(request(at), name(at), "o", new FencingToken(1)));
     }
 
     private void change(Change change, int at) {

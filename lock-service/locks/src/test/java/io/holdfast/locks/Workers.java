@@ -53,7 +53,8 @@ final class Workers {
   long nowMillis;
 
   private final OvertakingPolicy policy =
-      new OvertakingPolicy(machine, PAUSE_MILLIS, unbounded -> Long.MAX_VALUE);
+      new OvertakingPolicy(
+          machine, PAUSE_MILLIS, unbounded -> Long.MAX_VALUE, OvertakingPolicy.SLICE_WAITS_MAX);
   private final PriorityQueue<Task> tasks =
       new PriorityQueue<>(Comparator.comparingLong(Task::millis).thenComparingLong(Task::number));
   private final Map<LockEvent.RequestRef, Worker> waiting = new LinkedHashMap<>();
@@ -119,7 +120,7 @@ final class Workers {
   }
 
   private long open() {
-    apply(new Command.OpenSession("nonce" + index, 10_000, "test", ""));
+    apply(TestCommands.open("nonce" + index, 10_000, "test", ""));
     return index;
   }
 
@@ -178,7 +179,9 @@ final class Workers {
       List<Command.Item> items = new ArrayList<>(program.steps().get(step++));
       items.sort(Comparator.comparing(Command.Item::lock));
       CommandResult result =
-          apply(new Command.AcquireAll(request, name, items, Command.WAIT_FOR_EVER, 0, waiter()));
+          apply(
+              new Command.AcquireAll(
+                  request, name, items, Command.WAIT_FOR_EVER, 0, waiter(), List.of()));
       if (result instanceof CommandResult.Queued) {
         waiting.put(new LockEvent.RequestRef(session, request.id()), this);
       } else if (result instanceof CommandResult.Deadlock) {
@@ -212,7 +215,7 @@ final class Workers {
       if (!holds.isEmpty()) {
         Held held = holds.remove(random.nextInt(holds.size()));
         Request request = Request.of(held.session(), ++numbers);
-        apply(new Command.Release(request, held.grant().lock(), name, held.grant().token()));
+        apply(TestCommands.release(request, held.grant().lock(), name, held.grant().token()));
         if ((identity == Identity.SESSION_PER_ACQUIRE || identity == Identity.JOB)
             && holds.stream().noneMatch(it -> it.session() == held.session())) {
           apply(new Command.CloseSession(held.session()));

@@ -5,7 +5,9 @@ import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.core.BootstrapMode;
 import io.holdfast.raft.core.CoreSettings;
+import io.holdfast.raft.core.ListedAddresses;
 import io.holdfast.raft.core.Outbound;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.Ready;
@@ -89,7 +91,15 @@ public class CoreBenchmark {
   private static RaftCore newCore(int id, Configuration configuration) {
     return new RaftCore(
         new CoreSettings(
-            new PeerId(id), configuration, Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, 1, false),
+            new PeerId(id),
+            configuration,
+            Timing.DEFAULT,
+            ReplicationLimits.DEFAULT,
+            0,
+            1,
+            false,
+            ListedAddresses.NONE,
+            BootstrapMode.FROM_EMPTY_LOG),
         new LogStorage.Recovered(
             new HardState(0, null, id), EntryId.NONE, List.of(), Optional.empty()),
         new SplittableRandom(id),

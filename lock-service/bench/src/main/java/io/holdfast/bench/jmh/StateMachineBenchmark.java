@@ -48,7 +48,7 @@ public class StateMachineBenchmark {
     session = next();
     var unusedOpened =
         machine.apply(
-            new EntryId(TERM, session), new Command.OpenSession("nonce", 60_000, "bench", ""));
+            new EntryId(TERM, session), new Command.OpenSession("nonce", 60_000, "bench", "", ""));
     for (int i = 0; i < held; i++) {
       var unusedGrant = acquire(LockName.of("held/" + i));
     }
@@ -78,7 +78,9 @@ public class StateMachineBenchmark {
   public Object pair() {
     CommandResult.Granted granted = acquire(lock);
     byte[] release =
-        CommandCodec.encode(new Command.Release(request(), lock, Samples.OWNER, granted.token()));
+        CommandCodec.encode(
+            new Command.Release(
+                request(), lock, Samples.OWNER, granted.token(), 0, null, null, false, false));
     CommandResult result = machine.apply(new EntryId(TERM, next()), release);
     var unusedEvents = machine.drainEvents();
     return result;

@@ -95,9 +95,6 @@ public sealed interface Command {
   record OpenSession(
       String nonce, long ttlMillis, String metadata, String principal, String address)
       implements Command {
-    public OpenSession(String nonce, long ttlMillis, String metadata, String principal) {
-      this(nonce, ttlMillis, metadata, principal, "");
-    }
 
     public OpenSession {
       Names.requireText("nonce", nonce, 1, NONCE_BYTES_MAX);
@@ -223,32 +220,8 @@ public sealed interface Command {
     }
 
     public Acquire(
-        Request request,
-        LockName lock,
-        String owner,
-        AcquireMode mode,
-        long waitMillis,
-        long holdMillis,
-        @Nullable String actor,
-        boolean cached,
-        List<HoldRef> using) {
-      this(request, lock, owner, mode, waitMillis, holdMillis, actor, cached, using, null);
-    }
-
-    public Acquire(
-        Request request,
-        LockName lock,
-        String owner,
-        AcquireMode mode,
-        long waitMillis,
-        long holdMillis,
-        @Nullable String actor) {
-      this(request, lock, owner, mode, waitMillis, holdMillis, actor, false, List.of());
-    }
-
-    public Acquire(
         Request request, LockName lock, String owner, AcquireMode mode, long waitMillis) {
-      this(request, lock, owner, mode, waitMillis, 0, null);
+      this(request, lock, owner, mode, waitMillis, 0, null, false, List.of(), null);
     }
 
     /** The same command as the first release writes it, as far as it can. */
@@ -293,18 +266,8 @@ public sealed interface Command {
       requireActor(actor);
     }
 
-    public AcquireAll(
-        Request request,
-        String owner,
-        List<Item> items,
-        long waitMillis,
-        long holdMillis,
-        @Nullable String actor) {
-      this(request, owner, items, waitMillis, holdMillis, actor, List.of());
-    }
-
     public AcquireAll(Request request, String owner, List<Item> items, long waitMillis) {
-      this(request, owner, items, waitMillis, 0, null);
+      this(request, owner, items, waitMillis, 0, null, List.of());
     }
 
     /** The same command as the first release writes it, as far as it can. */
@@ -375,36 +338,6 @@ public sealed interface Command {
       if (exitCode != null && outcome == null) {
         throw new IllegalArgumentException("exitCode needs an outcome");
       }
-    }
-
-    public Release(
-        Request request,
-        LockName lock,
-        String owner,
-        FencingToken token,
-        long keepMillis,
-        @Nullable RunOutcome outcome,
-        @Nullable Integer exitCode) {
-      this(request, lock, owner, token, keepMillis, outcome, exitCode, false, false);
-    }
-
-    public Release(
-        Request request,
-        LockName lock,
-        String owner,
-        FencingToken token,
-        long keepMillis,
-        @Nullable RunOutcome outcome) {
-      this(request, lock, owner, token, keepMillis, outcome, null);
-    }
-
-    public Release(
-        Request request, LockName lock, String owner, FencingToken token, long keepMillis) {
-      this(request, lock, owner, token, keepMillis, null);
-    }
-
-    public Release(Request request, LockName lock, String owner, FencingToken token) {
-      this(request, lock, owner, token, 0);
     }
 
     @Override

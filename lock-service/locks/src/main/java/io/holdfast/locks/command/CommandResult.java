@@ -149,9 +149,6 @@ public sealed interface CommandResult {
    */
   record Granted(LockName lock, FencingToken token, long index, @Nullable Attempt attempt)
       implements CommandResult, NamesLock {
-    public Granted(LockName lock, FencingToken token, long index) {
-      this(lock, token, index, null);
-    }
 
     @Override
     public Kind kind() {

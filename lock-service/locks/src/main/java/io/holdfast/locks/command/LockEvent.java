@@ -60,9 +60,6 @@ public sealed interface LockEvent {
   record Granted(
       long index, RequestRef request, Holder holder, LockName lock, boolean waited, Client client)
       implements LockEvent {
-    public Granted(long index, RequestRef request, Holder holder, LockName lock, boolean waited) {
-      this(index, request, holder, lock, waited, Client.UNKNOWN);
-    }
 
     @Override
     public Kind kind() {
@@ -108,10 +105,6 @@ public sealed interface LockEvent {
       WaitEnd reason,
       @Nullable Skip skip)
       implements LockEvent {
-    public WaitEnded(
-        long index, RequestRef request, String owner, List<LockName> locks, WaitEnd reason) {
-      this(index, request, owner, locks, reason, null);
-    }
 
     public WaitEnded {
       locks = List.copyOf(locks);
@@ -129,9 +122,6 @@ public sealed interface LockEvent {
    */
   record Freed(long index, LockName lock, Holder holder, FreeCause cause, Client client)
       implements LockEvent {
-    public Freed(long index, LockName lock, Holder holder, FreeCause cause) {
-      this(index, lock, holder, cause, Client.UNKNOWN);
-    }
 
     @Override
     public Kind kind() {

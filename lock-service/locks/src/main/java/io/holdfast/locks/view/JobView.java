@@ -11,9 +11,4 @@ import java.util.List;
  * @param periods oldest first, up to the last granted one
  */
 public record JobView(
-    LockView lock, JobRecord record, JobTiming timing, List<PeriodEntry> periods) {
-  /** The view of a record that has no history. */
-  public JobView(LockView lock, JobRecord record) {
-    this(lock, record, JobTiming.UNKNOWN, List.of());
-  }
-}
+    LockView lock, JobRecord record, JobTiming timing, List<PeriodEntry> periods) {}

@@ -8,6 +8,7 @@ import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.Machine;
+import io.holdfast.locks.TestCommands;
 import io.holdfast.locks.command.Command;
 import io.holdfast.locks.command.CommandResult;
 import io.holdfast.locks.command.LockName;
@@ -63,7 +64,7 @@ class FingerprintTest {
   @Test
   void theFingerprintsThatSnapshotsStoreStayTheSame() {
     Command release =
-        new Command.Release(Request.of(1, 1), LockName.of("a"), "o", new FencingToken(35));
+        TestCommands.release(Request.of(1, 1), LockName.of("a"), "o", new FencingToken(35));
 
     assertThat(Fingerprint.LINEAR.of(release)).isEqualTo(199086);
     assertThat(Fingerprint.SCRAMBLED.of(release)).isEqualTo(0x7bed4627);
@@ -99,7 +100,7 @@ class FingerprintTest {
         LockName name = LockName.of("orders/" + lock);
         seen.add(
             Fingerprint.SCRAMBLED.of(
-                new Command.Release(Request.of(1, 1), name, "o", new FencingToken(token))));
+                TestCommands.release(Request.of(1, 1), name, "o", new FencingToken(token))));
       }
     }
     assertThat(seen).hasSize(10_000);

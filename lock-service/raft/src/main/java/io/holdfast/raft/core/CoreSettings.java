@@ -22,46 +22,4 @@ public record CoreSettings(
     int featureLevel,
     boolean foundsWithoutSilentOnes,
     ListedAddresses listed,
-    BootstrapMode bootstrap) {
-  /** A peer that bootstraps with an empty log. */
-  public CoreSettings(
-      PeerId self,
-      Configuration initialConfiguration,
-      Timing timing,
-      ReplicationLimits limits,
-      long retainedEntries,
-      int featureLevel,
-      boolean foundsWithoutSilentOnes,
-      ListedAddresses listed) {
-    this(
-        self,
-        initialConfiguration,
-        timing,
-        limits,
-        retainedEntries,
-        featureLevel,
-        foundsWithoutSilentOnes,
-        listed,
-        BootstrapMode.FROM_EMPTY_LOG);
-  }
-
-  /** A peer that takes all addresses from its log. */
-  public CoreSettings(
-      PeerId self,
-      Configuration initialConfiguration,
-      Timing timing,
-      ReplicationLimits limits,
-      long retainedEntries,
-      int featureLevel,
-      boolean foundsWithoutSilentOnes) {
-    this(
-        self,
-        initialConfiguration,
-        timing,
-        limits,
-        retainedEntries,
-        featureLevel,
-        foundsWithoutSilentOnes,
-        ListedAddresses.NONE);
-  }
-}
+    BootstrapMode bootstrap) {}

@@ -98,16 +98,5 @@ public record NodeStatus(
       long nextIndex,
       long lag,
       long silentNanos,
-      int featureLevel) {
-    /** Of a peer whose feature level is unknown. */
-    public PeerStatus(
-        PeerId peer,
-        PeerTracker.State state,
-        long matchIndex,
-        long nextIndex,
-        long lag,
-        long silentNanos) {
-      this(peer, state, matchIndex, nextIndex, lag, silentNanos, 0);
-    }
-  }
+      int featureLevel) {}
 }

@@ -43,52 +43,6 @@ public record RaftNodeSettings(
     }
   }
 
-  /** A peer that bootstraps with an empty log. */
-  public RaftNodeSettings(
-      PeerId self,
-      Configuration initialConfiguration,
-      Timing timing,
-      ReplicationLimits replication,
-      NodeLimits limits,
-      SnapshotPolicy snapshots,
-      int featureLevel,
-      boolean foundsWithoutSilentOnes,
-      ListedAddresses listed) {
-    this(
-        self,
-        initialConfiguration,
-        timing,
-        replication,
-        limits,
-        snapshots,
-        featureLevel,
-        foundsWithoutSilentOnes,
-        listed,
-        BootstrapPolicy.EMPTY_LOG);
-  }
-
-  /** A peer that takes all addresses from its log. */
-  public RaftNodeSettings(
-      PeerId self,
-      Configuration initialConfiguration,
-      Timing timing,
-      ReplicationLimits replication,
-      NodeLimits limits,
-      SnapshotPolicy snapshots,
-      int featureLevel,
-      boolean foundsWithoutSilentOnes) {
-    this(
-        self,
-        initialConfiguration,
-        timing,
-        replication,
-        limits,
-        snapshots,
-        featureLevel,
-        foundsWithoutSilentOnes,
-        ListedAddresses.NONE);
-  }
-
   public static RaftNodeSettings defaults(PeerId self, Configuration initialConfiguration) {
     return new RaftNodeSettings(
         self,
@@ -98,7 +52,9 @@ public record RaftNodeSettings(
         NodeLimits.DEFAULT,
         SnapshotPolicy.DEFAULT,
         FEATURE_LEVEL,
-        false);
+        false,
+        ListedAddresses.NONE,
+        BootstrapPolicy.EMPTY_LOG);
   }
 
   /** The part that the core needs. */

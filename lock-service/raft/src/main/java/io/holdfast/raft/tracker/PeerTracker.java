@@ -45,8 +45,6 @@ public final class PeerTracker {
   /** Near peers may have a long timeout too, and a lost append must not stall them for seconds. */
   private static final long REPEAT_PAUSE_NANOS_MAX = 200_000_000;
 
-  private static final long ELECTION_TIMEOUT_NANOS_DEFAULT = 300_000_000;
-
   private final PeerId peer;
   private final long store;
   private final Limits limits;
@@ -94,22 +92,6 @@ public final class PeerTracker {
     this.repeatNotBeforeNanos = nowNanos;
     this.limits = limits;
     this.inflights = new SendWindow(limits.inflightBytesMax(), limits.electionTimeoutNanos());
-  }
-
-  /** The same for the default election timeout. */
-  public PeerTracker(
-      PeerId peer,
-      long store,
-      long nextIndex,
-      long nowNanos,
-      int inflightMessagesMax,
-      long inflightBytesMax) {
-    this(
-        peer,
-        store,
-        nextIndex,
-        nowNanos,
-        new Limits(inflightMessagesMax, inflightBytesMax, ELECTION_TIMEOUT_NANOS_DEFAULT));
   }
 
   public PeerId peer() {

@@ -89,7 +89,7 @@ final class CoreBench {
   RaftCore add(int id, HardState hardState, List<Entry> entries) {
     RaftCore core =
         new RaftCore(
-            new CoreSettings(id(id), configuration, timing, limits, 0, 1, false),
+            TestSettings.core(id(id), configuration, timing, limits, 0, false),
             new LogStorage.Recovered(hardState, EntryId.NONE, entries, Optional.empty()),
             new Random(id),
             nowNanos);

@@ -46,13 +46,12 @@ class FoundingTest {
   private RaftCore add(int id, Recovered store, Configuration listed, boolean withoutSilentOnes) {
     RaftCore core =
         new RaftCore(
-            new CoreSettings(
+            TestSettings.core(
                 new PeerId(id),
                 listed,
                 Timing.DEFAULT,
                 ReplicationLimits.DEFAULT,
                 0,
-                1,
                 withoutSilentOnes),
             store,
             new Random(id),
@@ -142,8 +141,8 @@ class FoundingTest {
     Configuration alone = Configuration.ofVoters(List.of(member(1)));
     RaftCore core =
         new RaftCore(
-            new CoreSettings(
-                new PeerId(1), alone, Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, 1, false),
+            TestSettings.core(
+                new PeerId(1), alone, Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, false),
             EMPTY,
             new Random(1),
             0);

@@ -62,8 +62,8 @@ class RareRecoveryTest {
     EntryId last = new EntryId(3, 10);
     RaftCore core =
         new RaftCore(
-            new CoreSettings(
-                id(1), members(1, 3), Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, 1, false),
+            TestSettings.core(
+                id(1), members(1, 3), Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, false),
             new LogStorage.Recovered(
                 new HardState(1, id(2), 7), last, List.of(), Optional.of(snapshot(last))),
             new Random(1),

@@ -9,10 +9,10 @@ import io.holdfast.raft.HardState;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
-import io.holdfast.raft.core.CoreSettings;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.Ready;
 import io.holdfast.raft.core.ReplicationLimits;
+import io.holdfast.raft.core.TestSettings;
 import io.holdfast.raft.core.Timing;
 import io.holdfast.raft.message.Message.InstallSnapshot;
 import io.holdfast.raft.spi.LogStorage;
@@ -35,7 +35,7 @@ class SnapshotReceiverTest {
   private final IdleStorage storage = new IdleStorage(empty);
   private final RaftCore core =
       new RaftCore(
-          new CoreSettings(SELF, VOTERS, Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, 1, false),
+          TestSettings.core(SELF, VOTERS, Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, false),
           empty,
           new Random(1),
           0);

@@ -8,11 +8,11 @@ import io.holdfast.raft.HardState;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
-import io.holdfast.raft.core.CoreSettings;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.Ready;
 import io.holdfast.raft.core.ReplicationLimits;
 import io.holdfast.raft.core.Role;
+import io.holdfast.raft.core.TestSettings;
 import io.holdfast.raft.core.Timing;
 import io.holdfast.raft.membership.MembershipChange;
 import io.holdfast.raft.message.MatchResult;
@@ -44,7 +44,7 @@ class SnapshotSenderTest {
       new LogStorage.Recovered(HardState.INITIAL, EntryId.NONE, List.of(), Optional.empty());
   private final RaftCore core =
       new RaftCore(
-          new CoreSettings(SELF, ALONE, Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, 1, false),
+          TestSettings.core(SELF, ALONE, Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, false),
           empty,
           new Random(1),
           0);

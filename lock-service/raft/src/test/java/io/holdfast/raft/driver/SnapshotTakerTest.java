@@ -9,9 +9,9 @@ import io.holdfast.raft.HardState;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
-import io.holdfast.raft.core.CoreSettings;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.ReplicationLimits;
+import io.holdfast.raft.core.TestSettings;
 import io.holdfast.raft.core.Timing;
 import io.holdfast.raft.message.Message.AppendEntries;
 import io.holdfast.raft.message.Sender;
@@ -158,8 +158,8 @@ class SnapshotTakerTest {
 
   private static RaftCore core(LogStorage.Recovered recovered, long retainedEntries) {
     return new RaftCore(
-        new CoreSettings(
-            SELF, VOTERS, Timing.DEFAULT, ReplicationLimits.DEFAULT, retainedEntries, 1, false),
+        TestSettings.core(
+            SELF, VOTERS, Timing.DEFAULT, ReplicationLimits.DEFAULT, retainedEntries, false),
         recovered,
         new Random(1),
         0);

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 class PeerTrackerTest {
   private static final long TICKET = 7;
 
-  private final PeerTracker tracker = new PeerTracker(new PeerId(2), 0, 61, 0, 4, 1_000);
+  private final PeerTracker tracker =
+      new PeerTracker(new PeerId(2), 0, 61, 0, new PeerTracker.Limits(4, 1_000, 300_000_000));
   private final PeerTracker distant =
       new PeerTracker(new PeerId(2), 0, 61, 0, new PeerTracker.Limits(4, 1_000, 1_200_000_000));
 

@@ -69,7 +69,12 @@ class BackupTest {
             new Request(10, RequestId.of(100), 0),
             LockName.of("free"),
             "o",
-            new io.holdfast.api.FencingToken(1)));
+            new io.holdfast.api.FencingToken(1),
+            0,
+            null,
+            null,
+            false,
+            false));
     file = folder.resolve("backup");
     Files.write(file, backupOf(machine));
   }
@@ -188,7 +193,11 @@ class BackupTest {
                 LockName.of(lock),
                 "o",
                 new io.holdfast.api.FencingToken(1),
-                60_000));
+                60_000,
+                null,
+                null,
+                false,
+                false));
       }
     }
     assertThat(machine.timers().timedHolds()).hasSize(625);
@@ -301,7 +310,7 @@ class BackupTest {
   }
 
   private void open(long index, String nonce) {
-    machine.apply(new EntryId(3, index), new Command.OpenSession(nonce, 10_000, "", ""));
+    machine.apply(new EntryId(3, index), new Command.OpenSession(nonce, 10_000, "", "", ""));
   }
 
   private void acquire(long index, long session, String lock) {

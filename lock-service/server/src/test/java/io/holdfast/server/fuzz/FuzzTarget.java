@@ -242,14 +242,15 @@ enum FuzzTarget implements FuzzSubject {
   private static List<Command> history() {
     LockName lock = LockName.of("a");
     return List.of(
-        new Command.OpenSession("n", 10_000, "job", "billing"),
+        new Command.OpenSession("n", 10_000, "job", "billing", ""),
         new Command.Acquire(request(1), lock, "main", AcquireMode.exclusive(), 0),
         new Command.Publish(
             request(2), lock, "main", new FencingToken(1), LockValue.of(new byte[] {1, 2})),
         new Command.Acquire(request(3), lock, "other", AcquireMode.exclusive(), 1_000),
         new Command.Acquire(request(4), LockName.of("b"), "main", AcquireMode.shared(), 0),
-        new Command.Release(request(5), LockName.of("b"), "main", new FencingToken(1)),
-        new Command.OpenSession("m", 10_000, "", ""),
+        new Command.Release(
+            request(5), LockName.of("b"), "main", new FencingToken(1), 0, null, null, false, false),
+        new Command.OpenSession("m", 10_000, "", "", ""),
         new Command.CloseSession(7));
   }
 

@@ -565,7 +565,7 @@ class HistoryRecordingTest {
 
   private LockEvent waitEnded(long number, WaitEnd reason) {
     return new LockEvent.WaitEnded(
-        log.index + 1, request(number), "main", List.of(LockName.of(LOCK)), reason);
+        log.index + 1, request(number), "main", List.of(LockName.of(LOCK)), reason, null);
   }
 
   private void applied(Slice slice) {

@@ -9,7 +9,9 @@ import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryType;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.core.BootstrapMode;
 import io.holdfast.raft.core.CoreSettings;
+import io.holdfast.raft.core.ListedAddresses;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.Ready;
 import io.holdfast.raft.core.ReplicationLimits;
@@ -75,7 +77,16 @@ class FormerStoreTest {
     Configuration members = Configuration.ofVoters(List.of(new Member(SELF, "a:1", "a:2")));
     RaftCore core =
         new RaftCore(
-            new CoreSettings(SELF, members, Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, 1, false),
+            new CoreSettings(
+                SELF,
+                members,
+                Timing.DEFAULT,
+                ReplicationLimits.DEFAULT,
+                0,
+                1,
+                false,
+                ListedAddresses.NONE,
+                BootstrapMode.FROM_EMPTY_LOG),
             found,
             new Random(1),
             0);

@@ -177,7 +177,11 @@ class WatchesModelTest {
                 false);
         watches.event(
             new LockEvent.Freed(
-                index, LockName.of(change.lock()), holder, LockEvent.FreeCause.RELEASED),
+                index,
+                LockName.of(change.lock()),
+                holder,
+                LockEvent.FreeCause.RELEASED,
+                LockEvent.Client.UNKNOWN),
             null);
       }
     }

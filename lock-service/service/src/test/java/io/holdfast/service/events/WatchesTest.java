@@ -111,7 +111,9 @@ class WatchesTest {
       context.setApplied(++lastIndex);
       LockName name = LockName.of(lock.apply(i));
       watches.event(
-          new LockEvent.Freed(lastIndex, name, holder, LockEvent.FreeCause.RELEASED), null);
+          new LockEvent.Freed(
+              lastIndex, name, holder, LockEvent.FreeCause.RELEASED, LockEvent.Client.UNKNOWN),
+          null);
     }
   }
 
