@@ -54,7 +54,7 @@ public final class OvertakingPolicy {
   private long untilChangeNanos;
 
   /**
-   * @param pauseMillis negative if only declared nesting overtakes
+   * @param pauseMillis 0 or more
    * @param untilTimeout the nanoseconds that are left of a bounded wait
    * @param sliceWaitsMax how many multi-locks one look follows; 1 or more
    */
@@ -208,7 +208,7 @@ public final class OvertakingPolicy {
           firstImpassable = it.wait.queuedAt;
         } else {
           long untilDue = Math.min(untilUrgentBehind, turn.beganNanos + pauseNanos - lookedNanos);
-          if (pauseNanos < 0 || isAhead(Math.min(untilDue, untilUrgent))) {
+          if (isAhead(Math.min(untilDue, untilUrgent))) {
             firstPausing = it.wait.queuedAt;
           } else if (isAhead(Math.max(untilDue, turn.protectedUntilNanos - lookedNanos))) {
             firstProtected = it.wait.queuedAt;

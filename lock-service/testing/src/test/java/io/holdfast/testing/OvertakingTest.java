@@ -1,6 +1,7 @@
 package io.holdfast.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.DeadlockException;
 import io.holdfast.client.HoldfastClient;
@@ -108,16 +109,25 @@ class OvertakingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, true", "-1, false"})
-  void pauseIsASetting(long pauseMillis, boolean passes) {
+  @CsvSource({"0, true", "40000, false"})
+  void pauseIsASetting(long pauseMillis, boolean passesAtOnce) {
     InMemoryHoldfast service = new InMemoryHoldfast(Duration.ofMillis(pauseMillis));
     HoldfastClient holder = service.newClient();
     assertThat(holder.lock("a").acquireAsync()).isCompleted();
     assertThat(service.newClient().acquireAllAsync("a", "b")).isNotDone();
     CompletableFuture<Lease> inner = holder.lock("b").acquireAsync(Duration.ofMinutes(1));
-    assertThat(inner.isDone()).isEqualTo(passes);
-    service.advance(Duration.ofMinutes(1));
-    assertThat(inner.isCompletedExceptionally()).isEqualTo(!passes);
+    assertThat(inner.isDone()).isEqualTo(passesAtOnce);
+    service.advance(Duration.ofSeconds(39));
+    assertThat(inner.isDone()).isEqualTo(passesAtOnce);
+    service.advance(Duration.ofSeconds(2));
+    assertThat(inner).isCompleted();
+  }
+
+  @Test
+  void negativePauseIsRefused() {
+    assertThatThrownBy(() -> new InMemoryHoldfast(Duration.ofMillis(-1)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessage("overtakePauseMillis is -1; it must not be negative");
   }
 
   @Test

@@ -279,11 +279,11 @@ public final class ConfigKeys {
   public static final ConfigKey<Long> LOCK_OVERTAKE_PAUSE_MILLIS =
       defaulted(
           "lock.overtake-pause-millis",
-          wholeNumber(-1, Command.WAIT_MILLIS_MAX),
+          wholeNumber(0, Command.WAIT_MILLIS_MAX),
           PeerServiceSettings.Times.DEFAULT.overtakePauseMillis(),
           "How long a multi-lock waits for the current holders before requests that declare no"
-              + " nesting overtake it. They do so earlier if a time limit is about to end. With -1,"
-              + " they never do, and such nesting can deadlock. Should be the same on every peer.");
+              + " nesting overtake it. They do so earlier if a time limit is about to end."
+              + " Should be the same on every peer.");
 
   public static final ConfigKey<Integer> LIMIT_BODY_BYTES =
       defaulted(

@@ -60,7 +60,7 @@ public record PeerServiceSettings(
    * @param retryMillis pause before a request is offered again to a leader that would not take it
    * @param attendedStepMillis the most that one turn of the loop adds to the silence of sessions
    * @param overtakePauseMillis how long a multi-lock waits before requests that declare no nesting
-   *     overtake it; negative if they never do
+   *     overtake it; 0 or more
    */
   public record Times(
       long holdMillis,
@@ -81,6 +81,10 @@ public record PeerServiceSettings(
       Check.requirePositive(handOverMillis, "handOverMillis");
       Check.requirePositive(retryMillis, "retryMillis");
       Check.requirePositive(attendedStepMillis, "attendedStepMillis");
+      if (overtakePauseMillis < 0) {
+        throw new IllegalArgumentException(
+            "overtakePauseMillis is " + overtakePauseMillis + "; it must not be negative");
+      }
     }
 
     /** With the default pause. */
