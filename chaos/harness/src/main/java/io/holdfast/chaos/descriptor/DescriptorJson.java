@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,12 @@ record DescriptorJson(JsonNode content, Descriptor fields) {
               .map(RecordComponent::getName)
               .toList();
       return Fields.wrong(path, "is unknown; expected one of " + String.join(", ", known));
+    }
+    if (failure instanceof Either.Neither neither) {
+      return Fields.expected(
+          path,
+          value,
+          neither.types.stream().map(DescriptorJson::kind).collect(Collectors.joining(", or ")));
     }
     return Fields.expected(
         path,

@@ -97,7 +97,7 @@ class SystemFileTest {
           "image": {"packages": ["a b"]}      | 'image.packages[0]' is "a b"
           "peers": 10                         | 'peers' is 10; expected a whole number from 1 to 9
           "elections": "no"                   | 'elections' is "no"; expected true or false
-          "mayExit": "pause"                  | 'mayExit' is "pause"; expected true or false
+          "mayExit": "pause"                  | 'mayExit' is "pause"; expected true or false, or an array
           "mayExit": [1]                      | 'mayExit[0]' is 1; expected a string
           "mayExit": ["paus"]                 | 'mayExit[0]' is "paus"; expected one of the faults
           "port": 7000.5                      | 'port' is 7000.5; expected a whole number
@@ -125,7 +125,7 @@ class SystemFileTest {
           "ready": {"http": "/", "run": "a"}  | 'ready' may have only one of
           "ready": {"run": "{{node}}"}        | 'ready.run' has the unknown placeholder
           "ready": {"expect": "n{{node}}"}    | 'ready.expect' has the unknown placeholder {{node}}
-          "version": 1.5                      | 'version' is 1.5; expected a string
+          "version": 1.5                      | 'version' is 1.5; expected a string, or an object
           "version": {"send": "a"}            | 'version.expect' is missing
           "leader": {"send": "a"}             | 'leader.expect' is missing
           "driver": ["cat"]                   | 'driver' is ["cat"]; expected a string
