@@ -64,11 +64,16 @@ final class FileOptions {
       return;
     }
     try (Stream<Path> files = Files.walk(directory)) {
-      for (Path log : files.filter(it -> it.toString().endsWith(".log")).toList()) {
+      for (Path log : files.filter(FileOptions::isLog).toList()) {
         Path copy = logs.resolve(directory.getParent().relativize(log));
         Files.createDirectories(copy.getParent());
         Files.copy(log, copy);
       }
     }
+  }
+
+  /** A peer's data directory has files with that ending too. */
+  private static boolean isLog(Path file) {
+    return file.toString().matches(".*/(worker|peer|member|[0-9]+)\\.log");
   }
 }
