@@ -2,63 +2,56 @@
 
 Each recipe has two instances on one PostgreSQL and three peer processes. With its lock, every
 request must succeed and count, also through a killed leader. Without it, updates must get lost.
+
+The argument of a host is the port of its web application. The PG* variables and JDBC_URL name the
+database.
 """
 
 import http.client
-import os
-import socket
-import sys
 import threading
+from argparse import Namespace
 from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
 from functools import partial
-from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
 import psycopg
-from cluster import WAIT_SECONDS, Cluster, Processes, kill, until
-from recipes import DOCS, recipe
 
-HERE = Path(__file__).resolve().parent
+from rig.cluster import WAIT_SECONDS, Cluster, Processes, free_ports, kill, until
+from rig.host import JAVA, program
+from rig.manual import DOCS, JAVA_SOURCES, UPDATES, require_copy
+from rig.run import parser_of, run
+
+# The language and the pool of each row. An instance gets three times as many requests at once.
+ROWS = {
+    "spring": ("java", 10),
+    "java": ("java", 10),
+    "django": ("python", 10),
+    "fastapi": ("python", 40),  # The burst exceeds its 40 threads as well as its connections.
+    "go": ("go", 10),
+    "express": ("node", 10),
+}
+
 NO_ANSWER = 0
 
 # The least number of requests before a fault, and after it.
 REQUESTS = 300
 
 
-class Host(NamedTuple):
-    name: str
-    pool: int
-    """Each instance gets three times as many requests at once."""
-    command: list[str]
-
-
-def hosts(directory: Path) -> list[Host]:
-    node = "node/tools/hosts/updates.mts"
-    sources = {"client.md": "src/**/JavaHost.java", "go.md": "go/main.go", "node.md": f"../{node}"}
-    for page, source in sources.items():
-        compiled = next(HERE.glob(source)).read_text()
-        if "".join(recipe(page).split()) not in "".join(compiled.split()):
-            sys.exit(f"updates: copy the recipe of docs/{page} into {source}")
-    url = "jdbc:postgresql://{PGHOST}:{PGPORT}/{PGDATABASE}?user={PGUSER}&password={PGPASSWORD}"
-    url = url.format_map(os.environ)
-    java = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"]
-    spring = [*java, "-jar", str(DOCS / "examples/protect-update/target/protect-update.jar")]
-    spring += ["--logging.threshold.console=off", f"--logging.file.name={directory}/Spring.log"]
-    plain = [*java, "-cp", f"{HERE}/target/classes:{(HERE / 'target/classpath').read_text()}"]
-    gunicorn = [sys.executable, "-m", "gunicorn", "--threads=40", "--no-control-socket"]
-    uvicorn = [sys.executable, "-m", "uvicorn", "--no-access-log"]
-    return [
-        Host("Spring", 10, [*spring, f"--spring.datasource.url={url}", "--server.port={port}"]),
-        Host("Java", 10, [*plain, "io.holdfast.updates.JavaHost", url, "{port}"]),
-        Host("Django", 10, [*gunicorn, "--bind=127.0.0.1:{port}", "django_host:app"]),
-        # The burst exceeds its 40 threads as well as its connections.
-        Host("FastAPI", 40, [*uvicorn, "--port={port}", "fastapi_host:app"]),
-        Host("Go", 10, [str(directory / "go-host"), "{port}"]),
-        Host("Express", 10, ["node", str(directory / node), "{port}"]),
+def command_of(processes: Processes, name: str, language: str, port: int) -> list[str]:
+    """Spring's recipe is the manual's example application."""
+    if name != "spring":
+        return [*program(processes, language), "updates", name, str(port)]
+    jar = DOCS / "examples/protect-update/target/protect-update.jar"
+    settings = [
+        f"--server.port={port}",
+        f"--spring.datasource.url={processes.environment['JDBC_URL']}",
+        "--logging.threshold.console=off",
+        f"--logging.file.name={processes.directory}/spring.log",
     ]
+    return [*JAVA, "-Xmx256m", "-jar", str(jar), *settings]
 
 
 def sql(statement: str) -> Any:
@@ -101,16 +94,17 @@ def burst(callers: list[int], route: str, fault: Callable[[], None]) -> tuple[Co
     return Counter(answers), sql(f"select balance from accounts where id = {account}")
 
 
-def row(host: Host, cluster: Cluster) -> bool:
+def row(name: str, cluster: Cluster) -> bool:
+    language, pool = ROWS[name]
+    until("the cluster", cluster.is_ready)
     with ExitStack() as stack:
         callers = []
         for _ in range(2):
-            with socket.create_server(("127.0.0.1", 0)) as free:
-                port = free.getsockname()[1]
-            command = [it.replace("{port}", str(port)) for it in host.command]
-            stack.callback(kill, cluster.processes.start(host.name, command))
-            until(f"an instance of {host.name}", partial(post, port, "/"))
-            callers += [port] * 3 * host.pool
+            (port,) = free_ports(1)
+            command = command_of(cluster.processes, name, language, port)
+            stack.callback(kill, cluster.processes.start(name, command))
+            until(f"an instance of {name}", partial(post, port, "/"))
+            callers += [port] * 3 * pool
         cells, passed = [], True
         for route, kills in ("unlocked", False), ("locked", False), ("locked", True):
             answers, balance = burst(callers, route, cluster.kill_leader if kills else lambda: None)
@@ -119,28 +113,28 @@ def row(host: Host, cluster: Cluster) -> bool:
             problem = "" if right and not answers else f" FAILED, other answers: {dict(answers)}"
             cells.append(f"{balance:,} of {acknowledged:,}{problem}")
             passed &= not problem
-        print(f"| {host.name} | {len(callers)} | {' | '.join(cells)} |", flush=True)
+        print(f"| {name} | {len(callers)} | {' | '.join(cells)} |", flush=True)
         return passed
 
 
-def main(directory: Path) -> None:
-    os.environ.pop("PGSYSCONFDIR", None)  # Go's driver panics at it.
+def experiment(cluster: Cluster, options: Namespace) -> bool:
+    environment = cluster.processes.environment
+    environment.pop("PGSYSCONFDIR", None)  # Go's driver panics at it.
+    url = "jdbc:postgresql://{PGHOST}:{PGPORT}/{PGDATABASE}?user={PGUSER}&password={PGPASSWORD}"
+    environment["JDBC_URL"] = url.format_map(environment)
     number = "bigint not null default 0"
     sql(f"create table accounts (id bigserial primary key, balance {number}, fence {number})")
-    with ExitStack() as stack:
-        processes = Processes(directory, stack)
-        cluster = Cluster(processes)
-        processes.environment["HOLDFAST_ENDPOINTS"] = ",".join(cluster.addresses.values())
-        print("| Recipe | Requests at once | Without the lock | With it | With a killed leader |")
-        passed = True
-        for host in hosts(directory):
-            until("the cluster", cluster.is_ready)
-            passed &= row(host, cluster)
-    if "Protect an update" in (directory / "Spring.log").read_text():
-        sys.exit(f"updates: the starter warns of its own recipe; the logs are in {directory}")
-    if not passed:
-        sys.exit(f"updates: a recipe has failed; the logs are in {directory}")
+    print("| Recipe | Requests at once | Without the lock | With it | With a killed leader |")
+    passed = [row(name, cluster) for name in options.rows]
+    spring_log = options.directory / "spring.log"
+    if "spring" in options.rows and "Protect an update" in spring_log.read_text():
+        print("spring: FAILED, the starter warns of its own recipe")
+        return False
+    return all(passed)
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]))
+    require_copy("client.md", UPDATES, f"{JAVA_SOURCES}/Updates.java")
+    require_copy("go.md", UPDATES, "hosts/go/updates.go")
+    require_copy("node.md", UPDATES, "../node/tools/hosts/updates.mts")
+    run(experiment, parser_of("updates", __doc__, ROWS))

@@ -1,22 +1,23 @@
-"""Runs the recipe of the Python page; contest.py has the protocol."""
+"""Runs the election recipe of the Python page, for elections/contest.py."""
 
-import os
 import signal
-import socket
-import sys
 import threading
+from queue import SimpleQueue
 from typing import Any
 
 import holdfast
 
+from hosts.python.protocol import say, serve
+from rig.manual import ELECTIONS, recipe
+
+answers: SimpleQueue[str] = SimpleQueue()
+
 
 def task(token: int) -> bool:
-    with socket.create_connection(("127.0.0.1", int(os.environ["TASK_PORT"]))) as table:
-        table.sendall(b"%d\n" % token)
-        answer = table.recv(1)
-    if answer == b"t":
+    say("task", token)
+    if (answer := answers.get()) == "throw":
         raise RuntimeError("the task has failed")
-    return answer == b"c"
+    return answer == "continue"
 
 
 def run_until_done(lease: holdfast.Lease) -> None:
@@ -24,22 +25,18 @@ def run_until_done(lease: holdfast.Lease) -> None:
         pass
 
 
-def main(recipe: str) -> None:
+def main(row: str, case: str) -> None:
     with holdfast.Client.from_environment() as client:
         names: dict[str, Any] = {"client": client, "signal": signal, "schedule_jobs": task}
 
-        def obey() -> None:
-            os.read(0, 1)
+        def stop() -> None:
             names["leading"].stop()
 
-        threading.Thread(target=obey, daemon=True).start()
-        if os.environ["CASE"] == "returns":  # The recipe's loop never does.
-            client.leader_loop("python", "host").run(run_until_done)
+        verbs = {"finish": answers.put, "resign": stop, "close": stop}
+        threading.Thread(target=serve, args=[verbs], daemon=True).start()
+        if case == "returns":  # The recipe's loop never does.
+            client.leader_loop(row, "host").run(run_until_done)
         else:
-            exec(recipe, names)
-        if os.environ["CASE"] in ("resigns", "returns"):
+            exec(recipe("python.md", ELECTIONS, lock=row), names)
+        if case in ("resigns", "returns"):
             threading.Event().wait()  # The handover must not depend on the client's close.
-
-
-if __name__ == "__main__":
-    main(sys.argv[1])

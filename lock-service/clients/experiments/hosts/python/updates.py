@@ -1,19 +1,13 @@
-"""The recipes for an update, as the manual prints them."""
+"""Runs the update recipes of the Python page in their web servers, for updates/table.py."""
 
-import re
+import os
+import sys
 from contextlib import nullcontext
-from pathlib import Path
 from types import SimpleNamespace
 
 import holdfast
 
-DOCS = Path(__file__).resolve().parents[3] / "docs"
-
-
-def recipe(page: str, number: int = 0) -> str:
-    section = (DOCS / page).read_text().split("\n## Protecting an update\n")[1]
-    snippet: str = re.findall(r"(?s)```\w+\n(.*?)```", section)[number]
-    return snippet
+from rig.manual import UPDATES, recipe
 
 
 def views(number: int, **names: object) -> dict[str, object]:
@@ -22,6 +16,14 @@ def views(number: int, **names: object) -> dict[str, object]:
     found = {}
     for route, client in ("locked", holdfast.Client.from_environment()), ("unlocked", no_locks):
         scope = names | {"client": client, "__name__": route}
-        exec(recipe("python.md", number).replace("/deposits", f"/{route}"), scope)
+        exec(recipe("python.md", UPDATES, number).replace("/deposits", f"/{route}"), scope)
         found[route] = scope["deposit"]
     return found
+
+
+def main(row: str, port: str) -> None:
+    server = {
+        "django": ["gunicorn", "--threads=40", "--no-control-socket", f"--bind=127.0.0.1:{port}"],
+        "fastapi": ["uvicorn", "--no-access-log", f"--port={port}"],
+    }[row]
+    os.execv(sys.executable, [sys.executable, "-m", *server, f"hosts.python.{row}_app:app"])

@@ -1,6 +1,5 @@
-// A host of ../../../cancellations/row.py, which describes its protocol.
+// The requests of ../../../experiments/cancellations/row.py.
 import { appendFileSync, existsSync } from "node:fs";
-import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
 import {
   BusyError,
@@ -10,6 +9,7 @@ import {
   UnavailableError,
   type WaitOptions,
 } from "holdfast-client";
+import { serve } from "./protocol.mts";
 
 const LIMIT_ERRORS = [BusyError, OutcomeUnknownError, UnavailableError];
 
@@ -44,23 +44,22 @@ async function write(file: string): Promise<void> {
   }
 }
 
-async function answer(line: string): Promise<string> {
-  const [key = "", outer, way, microseconds, first = "", second = ""] = line.split(" ");
-  if (outer === undefined) {
+serve({
+  async connect(caller) {
     await client.close();
     client = connect();
-    return key;
-  }
-  if (way === "work") {
-    await Promise.allSettled([client.withLock(outer, () => write(first))]);
-    return key;
-  }
-  const millis = Math.ceil(Number(microseconds) / 1000);
-  return client.withLock(outer, async () => {
+    return `answer ${caller}`;
+  },
+  async write(caller, lock, file) {
+    await Promise.allSettled([client.withLock(lock, () => write(file))]);
+    return `answer ${caller}`;
+  },
+  call(caller, outer, way, microseconds, first, second) {
+    const millis = Math.ceil(Number(microseconds) / 1000);
     const limit = way === "limit" ? { waitMillis: millis } : { maxHoldMillis: Math.max(1, millis) };
-    const options = way === "cancel" ? { signal: AbortSignal.timeout(millis) } : limit;
-    return `${key} ${await outcome(first, options)} ${await outcome(second, {})}`;
-  });
-}
-
-createInterface({ input: process.stdin }).on("line", (line) => void answer(line).then(console.log));
+    return client.withLock(outer, async () => {
+      const options = way === "cancel" ? { signal: AbortSignal.timeout(millis) } : limit;
+      return `answer ${caller} ${await outcome(first, options)} ${await outcome(second, {})}`;
+    });
+  },
+});

@@ -1,10 +1,9 @@
-// A host of ../../../once-per-period/experiment.py, which describes its protocol. The name of the
-// lock precedes the usual arguments.
-import { createInterface } from "node:readline";
+// The requests of ../../../experiments/periods/table.py. The row is the name of the lock.
 import { setTimeout } from "node:timers/promises";
 import { Client, type JobLease } from "holdfast-client";
+import { serve } from "./protocol.mts";
 
-const [lock = "", wait, timeout] = process.argv.slice(2);
+const [lock = "", wait, timeout] = process.argv.slice(3);
 const timeoutMillis = Number(timeout) * 1000;
 const client = Client.fromEnvironment({ timeoutMillis, ttlMillis: timeoutMillis });
 const shutdown = new AbortController();
@@ -27,17 +26,12 @@ async function start(now: number, mode: string): Promise<string> {
     waitMillis: Number(wait) * 1000,
     signal: shutdown.signal,
   };
-  const { status } = await client.once(lock, options, (lease) => job(lease, mode));
-  return status === "granted" ? "succeeded" : status;
-}
-
-async function answer(line: string): Promise<string> {
-  const [verb, period = "", now, mode = ""] = line.split(" ");
-  if (verb === "keep") return "unsupported";
   try {
-    return `${await start(Number(now), mode)} ${period}`;
+    const { status } = await client.once(lock, options, (lease) => job(lease, mode));
+    return status === "granted" ? "succeeded" : status;
   } catch (error) {
-    return error === died ? `failed ${period}` : `error ${period} ${String(error)}`;
+    if (error === died) return "failed";
+    throw error;
   }
 }
 
@@ -46,5 +40,7 @@ process.once("SIGTERM", () => {
   shutdown.abort();
   process.stdin.destroy();
 });
-createInterface({ input: process.stdin }).on("line", (line) => void answer(line).then(console.log));
-console.log("ready");
+serve({
+  start: async (period, now, mode) => `${await start(Number(now), mode)} ${period}`,
+  keep: () => Promise.resolve("unsupported"),
+});

@@ -1,4 +1,4 @@
-// The recipe of the manual, for ../../../updates/table.py. Its argument is the port.
+// The recipe of the manual, for ../../../experiments/updates/table.py.
 import express from "express";
 import { BusyError, Client, UnavailableError } from "holdfast-client";
 import pg from "pg";
@@ -47,4 +47,4 @@ app.post("/accounts/:id/unlocked", async (request, response) => {
   await addOne(request.params.id, 0);
   response.sendStatus(200);
 });
-app.listen(Number(process.argv[2]), "127.0.0.1");
+app.listen(Number(process.argv[4]), "127.0.0.1");

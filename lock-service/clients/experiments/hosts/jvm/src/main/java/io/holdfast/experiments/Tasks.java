@@ -1,31 +1,26 @@
-package io.holdfast.elections;
+package io.holdfast.experiments;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.util.Scanner;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** A host's side of the protocol in contest.py. */
+/** The tasks and the requests of {@code elections/contest.py}. */
 final class Tasks {
-  static final String CASE = System.getenv("CASE");
+  /** The answers for which tasks wait, oldest first. */
+  private static final Queue<CompletableFuture<String>> ANSWERS = new ConcurrentLinkedQueue<>();
 
   private Tasks() {}
 
   /** Runs one task, which an interrupt does not end. Returns whether the work goes on. */
   static boolean run(long token) {
-    int port = Integer.parseInt(System.getenv("TASK_PORT"));
-    try (Socket table = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      table.getOutputStream().write((token + "\n").getBytes(StandardCharsets.UTF_8));
-      int answer = table.getInputStream().read();
-      if (answer == 't') {
-        throw new IllegalStateException("the task has failed");
-      }
-      return answer == 'c';
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
+    CompletableFuture<String> answer = new CompletableFuture<>();
+    ANSWERS.add(answer);
+    Protocol.say("task " + token);
+    if (answer.join().equals("throw")) {
+      throw new IllegalStateException("the task has failed");
     }
+    return answer.join().equals("continue");
   }
 
   static void runUntilDone(long token) {
@@ -36,9 +31,11 @@ final class Tasks {
   }
 
   static void obey(Runnable resign, Runnable close) {
-    Scanner commands = new Scanner(System.in, StandardCharsets.UTF_8);
-    while (commands.hasNextLine()) {
-      (commands.nextLine().equals("resign") ? resign : close).run();
-    }
+    Protocol.serve(
+        Protocol.NEW_THREADS,
+        Map.of(
+            "finish", words -> ANSWERS.remove().complete(words.get(0)),
+            "resign", words -> resign.run(),
+            "close", words -> close.run()));
   }
 }
