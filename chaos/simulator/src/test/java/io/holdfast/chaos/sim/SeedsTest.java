@@ -26,6 +26,13 @@ class SeedsTest {
     assertClean(SimRun.run(15220088, SimOptions.DRAWN));
   }
 
+  /** One entry grants a shared lock to two threads of one owner; the second closes a cycle. */
+  @Test
+  @Tag("slow")
+  void eachHoldOfAnOwnerBelongsToItsOwnRequest() {
+    assertClean(SimRun.run(155_010_840, SimOptions.DRAWN));
+  }
+
   @Test
   void anExemptionThatAppliesTooOftenIsNamed() {
     Coverage coverage = new Coverage();
@@ -39,11 +46,10 @@ class SeedsTest {
         .startsWith("progress: a new excuse");
   }
 
-  /** Its sessions retain four responses, and a client resends six requests. */
   @Test
   @Tag("slow")
   void aSuccessIsUnknownOnceItsResponseIsDropped() {
-    SimOutcome outcome = SimRun.run(148_613_740_963L, SimOptions.DRAWN);
+    SimOutcome outcome = SimRun.run(155_010_022, SimOptions.DRAWN);
 
     assertClean(outcome);
     assertThat(outcome.coverage().marks()).containsKey("period: success reported as unknown");
@@ -52,17 +58,16 @@ class SeedsTest {
   @Test
   @Tag("slow")
   void aTextIdRunsAgainOnceAFullStateHasForgottenIt() {
-    SimOutcome outcome = SimRun.run(2198, SimOptions.DRAWN);
+    SimOutcome outcome = SimRun.run(155_010_744, SimOptions.DRAWN);
 
     assertClean(outcome);
     assertThat(outcome.coverage().marks()).containsKey("sizes: forgotten text id runs again");
   }
 
-  /** A host is suspended beyond the maximum hold time, and a new leader extends its session. */
   @Test
   @Tag("slow")
-  void theServiceEndsTheRunOfASuspendedHostWhoseSessionSurvives() {
-    SimOutcome outcome = SimRun.run(5548, SimOptions.DRAWN);
+  void aFaultExplainsALostAttempt() {
+    SimOutcome outcome = SimRun.run(155_010_010, SimOptions.DRAWN);
 
     assertClean(outcome);
     assertThat(outcome.coverage().exemptions())
@@ -79,11 +84,10 @@ class SeedsTest {
     assertThat(outcome.coverage().marks()).containsKey("sizes: response evicted from a full state");
   }
 
-  /** A try that recalls a cached lock fills a small window for longer than a wait of 64 ms. */
   @Test
   @Tag("slow")
   void aFullWindowExplainsAShortWaitThatWasNeverSent() {
-    SimOutcome outcome = SimRun.run(7845, SimOptions.DRAWN);
+    SimOutcome outcome = SimRun.run(155_010_097, SimOptions.DRAWN);
 
     assertClean(outcome);
     assertThat(outcome.coverage().exemptions())
@@ -115,11 +119,10 @@ class SeedsTest {
     assertClean(SimRun.run(60_425, SimOptions.DRAWN));
   }
 
-  /** Behind a backlog of seconds, two threads ask again while their withdrawals are in flight. */
   @Test
   @Tag("slow")
   void aWaitInsideAHoldWithoutAWaiterHasALimit() {
-    SimOutcome outcome = SimRun.run(77_000_192, SimOptions.DRAWN);
+    SimOutcome outcome = SimRun.run(155_010_338, SimOptions.DRAWN);
 
     assertClean(outcome);
     assertThat(outcome.coverage().exemptions())

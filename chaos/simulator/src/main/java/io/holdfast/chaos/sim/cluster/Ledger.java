@@ -342,6 +342,8 @@ public final class Ledger implements ServicePeer.Listener {
         end(stake, view, entry);
       }
     }
+    List<Stake> endedWaits = new ArrayList<>(before);
+    endedWaits.removeIf(it -> it.isHold() || it.end == null);
     List<Holder> granted = new ArrayList<>();
     for (Holder holder : view.holders()) {
       long token = holder.token().value();
@@ -352,12 +354,7 @@ public final class Ledger implements ServicePeer.Listener {
       if (hold == null || hold.end != null) {
         granted.add(holder);
         tokenMax = Math.max(tokenMax, token);
-        Optional<Asked> waited =
-            before.stream()
-                .filter(it -> !it.isHold() && it.end != null)
-                .map(it -> it.asked)
-                .filter(it -> it.session() == holder.session() && it.owner().equals(holder.owner()))
-                .findFirst();
+        Optional<Asked> waited = takeWaitOf(holder, endedWaits);
         begin(
             view.name(), waited.or(() -> Asked.by(entry.command())), holder.mode(), holder, entry);
       } else if (holder.kept() && !hold.isKept()) {
@@ -370,6 +367,19 @@ public final class Ledger implements ServicePeer.Listener {
       }
     }
     tell(it -> it.changed(view, granted));
+  }
+
+  /** An owner can have several waits. Those of one mode are granted in the order of the queue. */
+  private static Optional<Asked> takeWaitOf(Holder holder, List<Stake> endedWaits) {
+    Optional<Stake> wait =
+        endedWaits.stream()
+            .filter(it -> it.session.id() == holder.session())
+            .filter(it -> it.asked.owner().equals(holder.owner()))
+            .filter(it -> it.mode.lockMode() == holder.mode().lockMode())
+            .filter(it -> it.mode.permits() == holder.mode().permits())
+            .findFirst();
+    wait.ifPresent(endedWaits::remove);
+    return wait.map(it -> it.asked);
   }
 
   private void end(Stake stake, LockView view, Entry entry) {
