@@ -140,8 +140,7 @@ func (t *terms) timeLeft() time.Duration {
 	return math.MaxInt64
 }
 
-// request is for a peer of this feature level.
-func (t *terms) request(level int) fields {
+func (t *terms) request() fields {
 	request := fields{"op": "acquire", "lock": t.locks[0], "mode": t.mode}
 	if len(t.locks) > 1 {
 		request = fields{"op": "acquireAll", "locks": t.locks}
@@ -164,7 +163,7 @@ func (t *terms) request(level int) fields {
 		request["limit"], request["permits"] = t.limit, t.permits
 	}
 	if t.period != nil {
-		t.addJobTo(request, level)
+		t.addJobTo(request)
 	}
 	return request
 }

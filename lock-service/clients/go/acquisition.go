@@ -44,7 +44,7 @@ func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 	a.call.onReply = func() { s.slide(number) } // Neither a wait nor a retry holds the window.
 	a.outcome, a.recheck = make(chan *message, 1), make(chan struct{}, 1)
 	a.call.build = func() fields {
-		request := s.numbered(a.number, a.request(a.call.conn.welcome.Level))
+		request := s.numbered(a.number, a.request())
 		if a.named != nil {
 			request["waiter"] = a.named.name
 		}
@@ -174,8 +174,6 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 		return nil, nil
 	case reply.Error == "deadlock":
 		return nil, a.closeCycle(reply)
-	case reply.Error == "invalid-request" && a.period != nil && a.period.cron != "" && a.call.conn.welcome.Level < jobOptionsLevel:
-		return nil, invalid("%s is too old for Cron; upgrade the peers", a.call.conn.address)
 	case reply.Error != "":
 		return nil, failure(reply, false)
 	case skipped != nil && skipped.Reason != PeriodRunning:

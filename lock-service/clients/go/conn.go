@@ -14,6 +14,9 @@ import (
 	"time"
 )
 
+// A peer must support this feature level. The enabled one lags after a restart.
+const levelMin = 10
+
 const (
 	frameBytesMax   = 1 << 20
 	problemBytesMax = 8 << 10
@@ -199,8 +202,10 @@ func (c *conn) greet() error {
 		return &RefusedError{welcome.Error, welcome.Message}
 	case !welcome.OK:
 		return &connRefusal{welcome.Error, welcome.Message}
+	case welcome.Level < levelMin:
+		return fmt.Errorf("%s supports only feature level %d, and this client needs %d; upgrade the peers before the clients", welcome.Peer, welcome.Level, levelMin)
 	case welcome.Cluster == "":
-		return errors.New("the peer reports no cluster identity: it is starting, healing, or below feature level 4")
+		return errors.New("the peer reports no cluster identity: it is starting or healing")
 	}
 	return nil
 }

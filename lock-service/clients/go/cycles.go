@@ -60,8 +60,6 @@ func (a *acquisition) closeCycle(refusal *message) error {
 	switch {
 	case a.named == nil: // The peers take the owner for the waiter.
 		return a.deadlock(refusal.Message)
-	case other == 0 && len(refusal.Cycle) > 1:
-		// Below feature level 7, ordered locks beside a multi-lock look like a cycle.
 	case detection == DetectAtOnce || detection == DetectAtLimit && isUnbounded && other <= 0:
 		return a.deadlock(refusal.Message)
 	case detection == DetectAtLimit:

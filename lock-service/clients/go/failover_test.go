@@ -226,7 +226,7 @@ func TestAHandshakeIsNotAbandonedForAnother(t *testing.T) {
 		first := s.expect("hello")
 		second := s.expect("hello")
 		s.expect("hello")
-		first.answer(fields{"peer": "p1", "cluster": "one", "limits": fields{"requestsInFlightMax": 99}})
+		first.answer(fields{"peer": "p1", "level": levelMin, "cluster": "one", "limits": fields{"requestsInFlightMax": 99}})
 		s.await(func() bool { return len(s.sent("acquire")) > 0 })
 		open := 0
 		s.set(func() {
@@ -234,7 +234,7 @@ func TestAHandshakeIsNotAbandonedForAnother(t *testing.T) {
 			open = s.open
 		})
 		equal(t, open >= 3, true)
-		second.answer(fields{"peer": "p2", "cluster": "one"})
+		second.answer(fields{"peer": "p2", "level": levelMin, "cluster": "one"})
 		s.await(func() bool { return s.open < open })
 	})
 }
@@ -248,7 +248,7 @@ func TestAPeerThatSendsEveryClientAwayButServesCausesNoBusyLoop(t *testing.T) {
 		s.event(fields{"event": "goingAway"})
 		for range 6 {
 			hello := s.expect("hello")
-			writeFrame(hello.socket, []fields{{"id": hello.ID, "ok": true, "peer": "p1", "cluster": "one"}, {"event": "goingAway"}})
+			writeFrame(hello.socket, []fields{{"id": hello.ID, "ok": true, "peer": "p1", "level": levelMin, "cluster": "one"}, {"event": "goingAway"}})
 		}
 		equal(t, time.Since(began) >= 3*dialBackoffFirst, true)
 		s.set(func() { equal(t, len(s.probes) <= 12, true) })
@@ -292,10 +292,10 @@ func TestAWelcomeAloneDoesNotEndTheOtherHandshakes(t *testing.T) {
 		s.fail(cutOff)
 		s.start(background, "a")
 		first, second := s.expect("hello"), s.expect("hello")
-		first.answer(fields{"peer": "p1", "cluster": "one"})
+		first.answer(fields{"peer": "p1", "level": levelMin, "cluster": "one"})
 		s.await(func() bool { return len(s.sent("openSession")) > 0 })
 		s.set(func() { s.fault = "" })
-		second.answer(fields{"peer": "p2", "cluster": "one", "limits": fields{"requestsInFlightMax": 99}})
+		second.answer(fields{"peer": "p2", "level": levelMin, "cluster": "one", "limits": fields{"requestsInFlightMax": 99}})
 		s.await(func() bool {
 			return slices.ContainsFunc(s.probes, func(it received) bool { return it.socket == second.socket })
 		})
@@ -472,7 +472,23 @@ func TestTheConnectTimeoutStartsAgainWhenTheConnectionIsEstablished(t *testing.T
 		})
 		hello := s.expect("hello")
 		time.Sleep(2 * time.Second) // The handshake also gets twice the time that the connection took.
-		hello.answer(fields{"peer": "p1", "cluster": "one"})
+		hello.answer(fields{"peer": "p1", "level": levelMin, "cluster": "one"})
 		must(t, await(t, opened))
+	})
+}
+
+func TestAPeerBelowTheLowestLevelIsNamedAndAnotherIsUsed(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		old, current := newScriptedPeerAt(t, "old.test:1"), newScriptedPeerAt(t, "current.test:1")
+		old.level, current.grants = 9, true
+		route := func(address string) *scriptedPeer {
+			return map[string]*scriptedPeer{old.address: old, current.address: current}[address]
+		}
+		_, err := newSimulatedClient(t, Config{Endpoints: []string{old.address}}, route).Acquire(background, "a", Wait(time.Second))
+		is(t, err, ErrUnavailable)
+		mentions(t, err, "p1 supports only feature level 9, and this client needs 10; upgrade the peers")
+		_, err = newSimulatedClient(t, Config{Endpoints: []string{old.address, current.address}}, route).Acquire(background, "a")
+		must(t, err)
+		old.set(func() { equal(t, len(old.seen), len(old.sent("hello"))) })
 	})
 }

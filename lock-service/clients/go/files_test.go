@@ -71,7 +71,7 @@ func (s script) reconnect() received {
 	for hello.Op != "hello" {
 		hello = await(s.t, s.requests)
 	}
-	hello.answer(fields{"peer": "p1", "cluster": "one"})
+	hello.answer(fields{"peer": "p1", "level": levelMin, "cluster": "one"})
 	s.expect("keepAlive").answer(nil)
 	return hello
 }

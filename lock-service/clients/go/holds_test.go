@@ -88,7 +88,7 @@ func TestANewTokenCarriesTheReleaseThatTheOldOneCouldNot(t *testing.T) {
 			hello.refuse("unauthorized")
 		}
 		equal(t, string(hello.AnyToken), `"new"`)
-		hello.answer(fields{"peer": "p1", "cluster": "one"})
+		hello.answer(fields{"peer": "p1", "level": levelMin, "cluster": "one"})
 		s.expect("release").answer(nil)
 		must(t, await(t, released))
 		must(t, kept.Context().Err())

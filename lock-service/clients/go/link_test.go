@@ -222,11 +222,11 @@ func TestAnotherPeerAtTheAddressOfAMemberGetsTheSessionOnlyInTheSameCluster(t *t
 			s.awaitMembers()
 			s.takeOver("hello", "attach")
 			s.disconnect()
-			other.expect("hello").answer(fields{"peer": "p3", "cluster": cluster, "limits": fields{"requestsInFlightMax": 99}})
+			other.expect("hello").answer(fields{"peer": "p3", "level": levelMin, "cluster": cluster, "limits": fields{"requestsInFlightMax": 99}})
 			if cluster == "one" {
 				other.expect("attach")
 			} else {
-				s.expect("hello").answer(fields{"peer": "p1", "cluster": "one"})
+				s.expect("hello").answer(fields{"peer": "p1", "level": levelMin, "cluster": "one"})
 				s.expect("attach")
 			}
 			must(t, lease.Context().Err())

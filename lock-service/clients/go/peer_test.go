@@ -93,7 +93,7 @@ func newScriptedPeer(t *testing.T) *scriptedPeer {
 
 // newScriptedPeerAt returns a peer that does not listen. Its connections come through serve.
 func newScriptedPeerAt(t *testing.T, address string) *scriptedPeer {
-	return &scriptedPeer{t: t, address: address, name: "p1", cluster: "one", requests: make(chan received, 1000)}
+	return &scriptedPeer{t: t, address: address, name: "p1", cluster: "one", level: levelMin, requests: make(chan received, 1000)}
 }
 
 func newScriptedPeerOn(t *testing.T, listener net.Listener) *scriptedPeer {

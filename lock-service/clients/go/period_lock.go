@@ -136,13 +136,7 @@ func (t *terms) checkPeriod() error {
 	return t.period.check()
 }
 
-// A peer below this feature level refuses cron, and the fields that a job can do without.
-const jobOptionsLevel = 9
-
-// A peer below this feature level refuses confirmsEveryStart.
-const everyStartLevel = 10
-
-func (t *terms) addJobTo(request fields, level int) {
+func (t *terms) addJobTo(request fields) {
 	t.period.addTo(request)
 	if t.limitsAttempts {
 		request["maxAttempts"] = t.maxAttempts
@@ -150,15 +144,10 @@ func (t *terms) addJobTo(request fields, level int) {
 	if t.retryDelay > 0 {
 		request["retryDelayMillis"] = millis(t.retryDelay)
 	}
-	if level >= everyStartLevel {
-		request["confirmsEveryStart"] = true
+	if t.hasLateAfter {
+		request["lateAfterMillis"] = millis(t.lateAfter)
 	}
-	if level >= jobOptionsLevel {
-		request["confirmsStart"] = true
-		if t.hasLateAfter {
-			request["lateAfterMillis"] = millis(t.lateAfter)
-		}
-	}
+	request["confirmsStart"], request["confirmsEveryStart"] = true, true
 }
 
 // Period returns when the granted period begins, or the zero time for a lock without [Client.OncePer].

@@ -58,14 +58,11 @@ func TestFailuresEndInOneRunOfTheSamePeriodAndOneWarning(t *testing.T) {
 	})
 }
 
-func TestAnImmediateGrantIsConfirmedFromLevelTen(t *testing.T) {
+func TestAnImmediateGrantIsConfirmed(t *testing.T) {
 	simulate(t, func(t *testing.T) {
-		for _, level := range []int{8, 9, 10} {
-			request := fields{}
-			(&terms{period: BeginningAt(noon).ofCall()}).addJobTo(request, level)
-			equal(t, request["confirmsStart"] == true, level >= 9)
-			equal(t, request["confirmsEveryStart"] == true, level >= 10)
-		}
+		request := fields{}
+		(&terms{period: BeginningAt(noon).ofCall()}).addJobTo(request)
+		equal(t, request["confirmsEveryStart"] == true, true)
 		s := newScript(t)
 		done := s.runHourly(background, MaxAttempts(1))
 		s.expect("acquire").answer(fields{"token": 1, "period": noon, "attempt": 1, "unconfirmed": true})
@@ -141,19 +138,14 @@ func TestARefusedCertificateFailsAStandbyAtOnce(t *testing.T) {
 	}
 }
 
-func TestAdvisoryFieldsGoOnlyToAPeerThatKnowsThem(t *testing.T) {
+func TestTheOptionsAreSentWithThePeriod(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		s := newScript(t)
-		s.set(func() { s.level = 9 })
 		done := s.runHourly(background, RetryDelay(time.Minute), LateAfter(2*time.Second))
-		equal(t, s.expect("acquire").jobFields, jobFields{"@hourly", 60_000, 2000, true})
-		s.set(func() { s.level = 8 })
-		s.disconnect()
 		request := s.expect("acquire")
-		equal(t, request.jobFields, jobFields{"@hourly", 60_000, 0, false})
+		equal(t, request.jobFields, jobFields{"@hourly", 60_000, 2000, true})
 		request.refuse("invalid-request")
-		s.expect("release").refuse("not-holder")
-		mentions(t, await(t, done), "too old for Cron")
+		refusedWith(t, await(t, done), "invalid-request")
 	})
 }
 

@@ -196,27 +196,6 @@ func TestARequestWaitsForLeftoversForAPartOfItsOwnLimit(t *testing.T) {
 	}
 }
 
-func TestAnEarlierPeerIsBelievedOnlyIfABlockWaitsForItself(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		s := newScript(t)
-		deadlock := func(links int) fields {
-			return fields{"ok": false, "error": "deadlock", "definite": true, "cycle": make([]string, links)}
-		}
-		done := inBackground(func() error { return nest(background, s.client, []string{"a"}, nothing) })
-		s.expect("acquire").answer(deadlock(1))
-		is(t, await(t, done), ErrDeadlock)
-
-		done = inBackground(func() error { return nest(background, s.client, []string{"a"}, nothing) })
-		s.expect("acquire").answer(deadlock(2))
-		again := s.expect("acquire")
-		equal(t, again.Waiter, "")
-		again.answer(fields{"token": 1})
-		s.expect("release").answer(nil)
-		must(t, await(t, done))
-		s.log.expect(t, "possible deadlock")
-	})
-}
-
 func TestADeadlineIsSentAsTheLimitAndOnlyACancellationEndsTheWaitBeforeIt(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		s := newScript(t)

@@ -62,9 +62,7 @@ export class Acquisition implements Pending {
     this.locks = terms.locks;
     this.#session = session;
     this.#terms = terms;
-    this.#call = new Call(session, (level) =>
-      session.numbered(this.#id, acquireRequest(terms, level)),
-    );
+    this.#call = new Call(session, () => session.numbered(this.#id, acquireRequest(terms)));
     this.#call.onResponse = () => {
       session.ids.answered(this.#id);
     };

@@ -10,6 +10,8 @@ import { after } from "./time.js";
 
 /** So many of the requests that a peer allows in flight are kept for keep-alives and probes. */
 const RESERVED_IN_FLIGHT = 8;
+/** The feature level that a peer must support. The enabled one lags after a restart. */
+const LEVEL_MIN = 10;
 /** Leaves time for TCP to repeat its first packet twice. */
 const CONNECT_MILLIS_MAX = 4000;
 /** An overloaded peer closes a TLS connection unanswered after 8 s, and can give no other sign. */
@@ -198,9 +200,14 @@ export class Connection {
       throw errorOf({ ...welcome, message });
     }
     if (!welcome.ok) throw errorOf(welcome);
-    if (!welcome.cluster) {
-      throw new Error("the peer has no cluster identity: it is starting, or below feature level 4");
+    const { peer = "the peer", level = 0 } = welcome;
+    if (level < LEVEL_MIN) {
+      throw new Error(
+        `${peer} supports only feature level ${String(level)}, and this client needs ` +
+          `${String(LEVEL_MIN)}; upgrade the peers before the clients`,
+      );
     }
+    if (!welcome.cluster) throw new Error("the peer has no cluster identity: it is starting");
     this.#cancelTimeout();
     this.#inFlightMax = Math.max(
       1,

@@ -144,16 +144,15 @@ function instant(name: string, date: Date | undefined): string | undefined {
   return date?.toISOString();
 }
 
-/** The request for a peer of this feature level, with the time that is left to wait. */
-export function acquireRequest(terms: Terms, featureLevel: number): Request {
+/** The request, with the time that is left to wait. */
+export function acquireRequest(terms: Terms): Request {
   const left = Math.max(1, Math.ceil(terms.waitEnd - performance.now()));
   // JSON turns Infinity into null, which would mean "do not wait".
   const waitMillis = terms.waitMillis === 0 ? 0 : left > DAY_MILLIS ? -1 : left;
   const request: Request = { waitMillis, ...terms.fields };
-  if (terms.job && featureLevel >= 9) {
-    request.confirmsStart = true;
+  if (terms.job) {
+    request.confirmsStart = request.confirmsEveryStart = true;
     request.lateAfterMillis = terms.job.lateAfterMillis;
   }
-  if (terms.job && featureLevel >= 10) request.confirmsEveryStart = true;
   return request;
 }

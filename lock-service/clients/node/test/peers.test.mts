@@ -41,7 +41,7 @@ test("a client stays while no other peer serves its probes", LIMIT, async (t) =>
 
 test("a learned address that leads to another cluster gets no request", LIMIT, async (t) => {
   const [first, second] = await members(t, () => undefined);
-  second.script = () => ({ peer: "stranger", cluster: "other" });
+  second.script = () => ({ peer: "stranger", level: 10, cluster: "other" });
   const lease = await first.client().acquire("a");
   first.send({ event: "goingAway" });
   await second.received("hello", 2);
@@ -51,7 +51,12 @@ test("a learned address that leads to another cluster gets no request", LIMIT, a
 test("a busy client moves to the leader", LIMIT, async (t) => {
   const [first, second] = await members(t, ({ op }, { endpoint }) =>
     op === "hello"
-      ? { peer: "p1", cluster: "fake", leader: { peer: endpoint, clientAddress: endpoint } }
+      ? {
+          peer: "p1",
+          level: 10,
+          cluster: "fake",
+          leader: { peer: endpoint, clientAddress: endpoint },
+        }
       : undefined,
   );
   const client = first.client();

@@ -169,12 +169,16 @@ test("work that has ended under its lease succeeds, although the session then ex
   assert.equal(value, 4);
 });
 
-test("an older peer gets no field of a later feature level", async (t) => {
-  const peer = await FakePeer.start(t);
-  peer.script = ({ op }) =>
-    op === "hello" ? { peer: "old", cluster: "fake", level: 8 } : undefined;
-  await peer.client().once("a", { every: "1h", lateAfterMillis: 5 }, () => undefined);
-  assert.doesNotMatch(JSON.stringify(peer.all("acquire")), /confirms|lateAfter/);
+test("a peer below the lowest feature level is named, and another one is used", async (t) => {
+  const [old, current] = [await FakePeer.start(t), await FakePeer.start(t)];
+  old.script = () => ({ peer: "old", cluster: "fake", level: 9 });
+  await assert.rejects(old.client({ timeoutMillis: 2000 }).read("a"), {
+    code: "unavailable",
+    message: /old supports only feature level 9, and this client needs 10; upgrade the peers/,
+  });
+  const client = current.client({ endpoints: [old.endpoint, current.endpoint] });
+  assert.equal(await client.withLock("a", () => 4), 4);
+  assert.deepEqual(new Set(old.requests.map((it) => it.op)), new Set(["hello"]));
 });
 
 test("only a standby waits through an outage, for the same period", async (t) => {

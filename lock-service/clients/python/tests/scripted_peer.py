@@ -29,7 +29,7 @@ class ScriptedPeer:
         self.name = "p1"
         self.leader = None
         self.cluster = "one"
-        self.level = 0
+        self.level = 10
         self.manual = set()
         self.holds = None
         self.members = []

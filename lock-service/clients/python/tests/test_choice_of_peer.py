@@ -63,7 +63,12 @@ class Line:
     def answer(self, op, request):
         limits = {"requestsInFlightMax": 999}
         return {
-            "hello": {"peer": self.peer, "cluster": self.world.cluster, "limits": limits},
+            "hello": {
+                "peer": self.peer,
+                "level": 10,
+                "cluster": self.world.cluster,
+                "limits": limits,
+            },
             "probe": {"ok": False, "error": "session-expired"},
             "openSession": {"session": SESSION, "ttlMillis": TTL * 1000},
             "acquire": {"result": "granted", "lock": request.get("lock"), "token": 1},

@@ -7,7 +7,6 @@ from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextma
 
 from scripted_peer import eventually
 from test_idioms import Guard
-from test_protocol import ScriptedTest
 from test_service import TIMEOUT, WithService
 
 import holdfast
@@ -211,17 +210,3 @@ class DeadlockTest(WithService):
             list(threads.map(work, NESTINGS))
         with self.lock as lease:
             self.assertEqual(lease.token, 10 * len(NESTINGS) + 1)
-
-
-class EarlierPeerTest(ScriptedTest):
-    def test_a_cycle_through_others_is_awaited_without_a_waiter(self):
-        block = self.threads.submit(self.client.lock("a")(lambda: None))
-        cycle = ["session 1, owner x waits for a", "session 2, owner y waits for b"]
-        with self.assertLogs("holdfast"):
-            request = self.peer.expect("acquire")
-            self.peer.answer(
-                request, ok=False, error="deadlock", message="", definite=True, cycle=cycle
-            )
-            self.assertEqual(("waiter" in request, "waiter" in self.grant(1)), (True, False))
-        self.expect_release(1)
-        block.result(TIMEOUT)

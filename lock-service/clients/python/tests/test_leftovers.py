@@ -21,7 +21,6 @@ Request = dict[str, Any]
 class LeftoverTest(ScriptedTest):
     def setUp(self) -> None:
         super().setUp()
-        self.peer.level = 10
         self.job = self.client.lock("a").once_per(JobPeriod.cron("@hourly"), stand_by=True)
 
     def block(self, name: str = "a", **options: Any) -> None:

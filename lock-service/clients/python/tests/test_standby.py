@@ -20,7 +20,6 @@ HOURLY = JobPeriod.cron("@hourly")
 class StandbyTest(ScriptedTest):
     def setUp(self) -> None:
         super().setUp()
-        self.peer.level = 9
         self.runs: list[Lease] = []
         patch = mock.patch.object(_standby, "PAUSE_SECONDS_MAX", 0.001)
         patch.start()
@@ -101,24 +100,16 @@ class StandbyTest(ScriptedTest):
             self.peer.refuse(self.peer.expect("acquire"), code)
             self.assertEqual(standby.exception(TIMEOUT).code, code)
 
-    def test_advisory_fields_go_only_to_a_peer_that_knows_them(self) -> None:
+    def test_the_options_are_sent_with_the_period(self) -> None:
         standby = self.stand_by(retry_delay=timedelta(minutes=1), late_after=2)
         names = "cron", "retryDelayMillis", "lateAfterMillis", "confirmsStart"
         sent = self.peer.expect("acquire")
         self.assertEqual([*map(sent.get, names)], ["@hourly", 60_000, 2000, True])
-        self.peer.level = 8
-        self.peer.disconnect()
-        sent = self.peer.expect("acquire")
-        self.assertEqual([*map(sent.get, names)], ["@hourly", 60_000, None, None])
         self.peer.refuse(sent, "invalid-request")
-        self.peer.refuse(self.peer.expect("release"), "not-holder")
-        self.assertIn("too old for cron", str(standby.exception(TIMEOUT)))
+        self.assertEqual(standby.exception(TIMEOUT).code, "invalid-request")
 
-    def test_an_immediate_grant_is_confirmed_from_level_ten(self) -> None:
+    def test_an_immediate_grant_is_confirmed(self) -> None:
         standby = self.stand_by(max_attempts=1)
-        self.assertNotIn("confirmsEveryStart", self.peer.expect("acquire"))
-        self.peer.level = 10
-        self.peer.disconnect()
         acquire = self.peer.expect("acquire")
         self.assertTrue(acquire["confirmsEveryStart"])
         self.peer.answer(acquire, result="granted", lock="a", token=1, unconfirmed=True, **GRANT)

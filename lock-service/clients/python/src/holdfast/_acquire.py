@@ -31,7 +31,6 @@ class Terms:
     keep: Keep = field(default_factory=Keep)
     waiter: str | None = None
     release_on_return: bool | None = None
-    advisory: Message = field(default_factory=dict)
     stands_by: bool = False
 
     @property
@@ -90,7 +89,7 @@ class Acquisition:
         self._pending.in_cycle = cycles.closed_by_another if terms.waiter else None
         self._cycles = cycles
         self._sent = Moment.now()
-        self._call = Call(self._request, advisory=terms.advisory, number=self._number)
+        self._call = Call(self._request, number=self._number)
         self._call.on_reply = session.answered  # Neither a wait nor a retry holds the window.
         self._queued = False
 
@@ -123,7 +122,7 @@ class Acquisition:
             if reply and holds and reply.get("unconfirmed"):
                 holds = holds if await self._confirm_start(holds[0], deadline) else None
             if holds and holds[0].period:
-                warn_of_mismatch(self._terms.fields | self._terms.advisory, holds[0].period)
+                warn_of_mismatch(self._terms.fields, holds[0].period)
             return holds
         except SessionEndedError:
             return None
@@ -204,9 +203,6 @@ class Acquisition:
         session, pending = self._session, self._pending
         while True:
             reply, connection = await session.call(self._call, deadline)
-            is_too_new = "cron" in self._terms.fields and not connection.knows_job_options()
-            if is_too_new and reply.get("error") == "invalid-request":
-                reply["message"] = f"{connection.address} is too old for cron; upgrade the peers"
             if reply.get("result") != "queued":
                 return reply
             self._queued = self._call.uncertain = True

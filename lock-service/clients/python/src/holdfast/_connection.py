@@ -23,8 +23,9 @@ RESERVED_IN_FLIGHT = 8
 QUEUED_NANOS = 7_000_000_000
 """An overloaded peer admits or closes a connection after 8 s at the latest, and under TLS it can
 give no other sign. A peer that hangs does neither, and wrong settings fail at once."""
-JOB_OPTIONS_LEVEL = 9
-FIELD_LEVELS = {"confirmsStart": 9, "lateAfterMillis": 9, "confirmsEveryStart": 10, "maxHold": 11}
+LEVEL_MIN = 10
+"""The feature level that a peer must support. The enabled one lags after a restart."""
+FIELD_LEVELS = {"maxHold": 11}
 CREDENTIAL_ERRORS = ("unauthorized", "forbidden")
 
 PROBE = {"op": "keepAlive", "session": 2**53 - 1}
@@ -118,12 +119,9 @@ class Connection(asyncio.Protocol):
             return "the name lookup timed out"
         return "the connection timed out; check the port and the TLS settings"
 
-    def knows_job_options(self) -> bool:
-        return bool(self.welcome.get("level", 0) >= JOB_OPTIONS_LEVEL)
-
     def known_of(self, advisory: Message) -> Message:
         """The fields that this peer does not refuse as unknown."""
-        level = self.welcome.get("level", 0)
+        level = self.welcome["level"]
         return {name: value for name, value in advisory.items() if FIELD_LEVELS[name] <= level}
 
     def has_certificate_error(self) -> bool:
@@ -285,11 +283,13 @@ class Connection(asyncio.Protocol):
     def _hello_answered(self, reply: Message) -> None:
         if not reply["ok"]:
             self.close(reply["message"], reply)
-        elif "cluster" not in reply:
+        elif (level := reply.get("level", 0)) < LEVEL_MIN:
             self.close(
-                "the peer reports no cluster identity:"
-                " it is starting, healing, or below feature level 4"
+                f"{reply['peer']} supports only feature level {level}, and this client needs"
+                f" {LEVEL_MIN}; upgrade the peers before the clients"
             )
+        elif "cluster" not in reply:
+            self.close("the peer reports no cluster identity: it is starting or healing")
         else:
             self._handshake.cancel()
             if self._was_queued():

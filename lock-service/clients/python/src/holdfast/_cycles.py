@@ -31,10 +31,6 @@ class Cycles:
     def refused(self, refusal: Message) -> float:
         """Raises DeadlockError, or returns for how many seconds to wait without the waiter."""
         millis, cycle = refusal.get("cycleWaitMillis"), refusal.get("cycle", [])
-        if millis is None and len(cycle) > 1:
-            # Below feature level 7, ordered locks beside a multi-lock look like a cycle.
-            log.warning("waiting for %s despite a possible deadlock: %s", self._names, cycle)
-            return math.inf
         other_wait = millis / 1000 if millis and millis > 0 else math.inf
         never_ends = min(self._wait, other_wait) == math.inf
         if self._detection == "at-once" or (self._detection and never_ends):

@@ -55,8 +55,7 @@ class PeriodLock:
         if not isinstance(stand_by, bool):
             raise TypeError(f"stand_by must be a bool, not {stand_by!r}; the lock has the `wait`")
         self._stands_by = stand_by
-        self._options: Message = {}
-        self._advisory: Message = {"confirmsStart": True, "confirmsEveryStart": True}
+        self._options: Message = {"confirmsStart": True, "confirmsEveryStart": True}
         if max_attempts is not None:
             most = _arguments.PERMITS_MAX
             self._options["maxAttempts"] = _arguments.count("max_attempts", max_attempts, most)
@@ -65,7 +64,7 @@ class PeriodLock:
         ):
             self._options["retryDelayMillis"] = delay
         if late_after is not None:
-            self._advisory["lateAfterMillis"] = _millis(
+            self._options["lateAfterMillis"] = _millis(
                 "late_after", late_after, 0.001, _arguments.HOLD_SECONDS_MAX
             )
 
@@ -174,9 +173,7 @@ class PeriodLock:
 
     def _for_period(self, lock: "Lock", period: JobPeriod) -> "Lock":
         fields = lock._terms.fields | period._of_call() | self._options
-        return lock._with(
-            replace(lock._terms, fields=fields, advisory=self._advisory, stands_by=self._stands_by)
-        )
+        return lock._with(replace(lock._terms, fields=fields, stands_by=self._stands_by))
 
 
 def _millis(name: str, length: float | timedelta, least: float, most: float) -> int:
@@ -224,7 +221,7 @@ def _skip(request: "Lock", refusal: AcquireTimeoutError | None, level: int) -> P
     unanswered = {"reason": "running", "period": fields.get("period")}
     skip = refusal.skip if isinstance(refusal, SkippedError) else unanswered
     result: PeriodResult[T] = skipped(fields["lock"], skip)
-    warn_of_mismatch(fields | request._terms.advisory, result.period)
+    warn_of_mismatch(fields, result.period)
     if result.status == "superseded":
         log.warning("%s; the job started very late, or a clock is wrong", result)
     else:
