@@ -172,7 +172,7 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 		return reply, nil
 	case tooOld:
 		return nil, nil
-	case reply.Error == "deadlock":
+	case reply.Error == "deadlock" && a.named != nil:
 		return nil, a.closeCycle(reply)
 	case reply.Error != "":
 		return nil, failure(reply, false)

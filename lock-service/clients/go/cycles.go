@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"os"
-	"strings"
 	"time"
 )
 
@@ -17,7 +15,7 @@ import (
 // event, so whichever times out can report it.
 
 // A Detection says when nested calls that wait for each other fail with [ErrDeadlock]. The zero value
-// reads HOLDFAST_DETECT_DEADLOCKS: "true" (the default), "at-once" or "false".
+// means DetectAtLimit.
 type Detection int
 
 // The values of [Config].DetectDeadlocks.
@@ -31,19 +29,8 @@ const (
 func (d Detection) resolved() (Detection, error) {
 	if d < 0 || d > DetectNever {
 		return 0, invalid("DetectDeadlocks must be DetectAtLimit, DetectAtOnce or DetectNever; it is %d", d)
-	} else if d != 0 {
-		return d, nil
 	}
-	text := os.Getenv("HOLDFAST_DETECT_DEADLOCKS")
-	switch strings.ToLower(strings.TrimSpace(text)) {
-	case "", "true", "1":
-		return DetectAtLimit, nil
-	case "at-once":
-		return DetectAtOnce, nil
-	case "false", "0":
-		return DetectNever, nil
-	}
-	return 0, invalid("HOLDFAST_DETECT_DEADLOCKS must be true, false or at-once; it is %q", text)
+	return cmp.Or(d, DetectAtLimit), nil
 }
 
 // cycles is what one acquire knows about the cycles that it has been part of.
@@ -58,8 +45,6 @@ func (a *acquisition) closeCycle(refusal *message) error {
 	detection, other := a.client.config.DetectDeadlocks, time.Duration(refusal.CycleWaitMillis)*time.Millisecond
 	isUnbounded := a.patience == math.MaxInt64
 	switch {
-	case a.named == nil: // The peers take the owner for the waiter.
-		return a.deadlock(refusal.Message)
 	case detection == DetectAtOnce || detection == DetectAtLimit && isUnbounded && other <= 0:
 		return a.deadlock(refusal.Message)
 	case detection == DetectAtLimit:

@@ -100,17 +100,16 @@ func checkGeneratedCycle(prefix string, seed int, detection Detection, clients [
 	return nil
 }
 
-func clientsWith(t *testing.T, setting string) ([]*Client, string) {
-	t.Setenv("HOLDFAST_DETECT_DEADLOCKS", setting)
-	one, name := realClient(t)
-	other, _ := realClient(t)
+func clientsWith(t *testing.T, detection Detection) ([]*Client, string) {
+	one, name := realClientWith(t, detection)
+	other, _ := realClientWith(t, detection)
 	return []*Client{one, other}, name
 }
 
 func TestOnlyTheWaitWhoseLimitEndsFirstFailsInGeneratedCycles(t *testing.T) {
-	atLimit, name := clientsWith(t, "")
-	atOnce, _ := clientsWith(t, "at-once")
-	never, _ := clientsWith(t, "false")
+	atLimit, name := clientsWith(t, 0)
+	atOnce, _ := clientsWith(t, DetectAtOnce)
+	never, _ := clientsWith(t, DetectNever)
 	// A cycle must close well within the short limit. With more at once, that takes seconds on a busy machine.
 	closing := make(chan struct{}, 6)
 	concurrently(t, 90, func(seed int) error {
@@ -121,8 +120,8 @@ func TestOnlyTheWaitWhoseLimitEndsFirstFailsInGeneratedCycles(t *testing.T) {
 	})
 }
 
-func crossWithEqualLimits(t *testing.T, setting string) []member {
-	clients, name := clientsWith(t, setting)
+func crossWithEqualLimits(t *testing.T, detection Detection) []member {
+	clients, name := clientsWith(t, detection)
 	members := []member{{client: clients[0], limit: 3 * time.Second}, {client: clients[1], limit: 3 * time.Second}}
 	runCycle(name, members, func() {})
 	failed := slices.DeleteFunc(members, func(it member) bool { return it.err == nil })
@@ -130,15 +129,15 @@ func crossWithEqualLimits(t *testing.T, setting string) []member {
 	return failed
 }
 
-func TestAProgramOf7c7defb0HandlesOnlyTheDeadlock(t *testing.T) {
-	for _, m := range crossWithEqualLimits(t, "") {
+func TestAProgramMayHandleOnlyTheDeadlock(t *testing.T) {
+	for _, m := range crossWithEqualLimits(t, 0) {
 		is(t, m.err, ErrDeadlock)
 		refusedWith(t, m.err, "deadlock")
 	}
 }
 
-func TestAProgramOf55f86a66TestsTheCodeWithDetectionOff(t *testing.T) {
-	for _, m := range crossWithEqualLimits(t, "false") {
+func TestTheCodeIsBusyWithDetectionOff(t *testing.T) {
+	for _, m := range crossWithEqualLimits(t, DetectNever) {
 		refusedWith(t, m.err, "busy")
 	}
 }
@@ -169,16 +168,7 @@ func TestANestedTimeoutWithoutACycleIsNoDeadlock(t *testing.T) {
 	refusedWith(t, nest(background, client, []string{name + "outer", name}, nothing, Wait(time.Second)), "busy")
 }
 
-func TestTheConfigurationWinsOverTheVariableAndBadValuesAreRefused(t *testing.T) {
-	t.Setenv("HOLDFAST_DETECT_DEADLOCKS", "never")
-	config := Config{Endpoints: []string{"127.0.0.1:1"}}
-	_, err := New(config)
-	mentions(t, err, `HOLDFAST_DETECT_DEADLOCKS must be true, false or at-once; it is "never"`)
-	config.DetectDeadlocks = DetectNever + 1
-	_, err = New(config)
+func TestAnUnknownDetectionIsRefused(t *testing.T) {
+	_, err := New(Config{Endpoints: []string{"127.0.0.1:1"}, DetectDeadlocks: DetectNever + 1})
 	mentions(t, err, "DetectDeadlocks must be")
-	config.DetectDeadlocks = DetectNever
-	client, err := New(config)
-	must(t, err)
-	must(t, client.Close())
 }

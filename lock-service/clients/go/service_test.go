@@ -11,12 +11,14 @@ import (
 )
 
 // realClient returns a client of the peers in HOLDFAST_ENDPOINTS, and the name of an unused lock.
-func realClient(t *testing.T) (*Client, string) {
+func realClient(t *testing.T) (*Client, string) { return realClientWith(t, 0) }
+
+func realClientWith(t *testing.T, detection Detection) (*Client, string) {
 	endpoints := os.Getenv("HOLDFAST_ENDPOINTS")
 	if endpoints == "" {
 		t.Skip("HOLDFAST_ENDPOINTS (start a cluster with ./holdfast dev)")
 	}
-	client, err := New(Config{Endpoints: strings.Split(endpoints, ","), TTL: testTimeout, Timeout: testTimeout})
+	client, err := New(Config{Endpoints: strings.Split(endpoints, ","), TTL: testTimeout, Timeout: testTimeout, DetectDeadlocks: detection})
 	must(t, err)
 	t.Cleanup(func() { must(t, client.Close()) })
 	return client, fmt.Sprintf("test/%s/%d/é", t.Name(), time.Now().UnixNano())

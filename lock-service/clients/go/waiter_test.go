@@ -32,8 +32,7 @@ func awaitWaiting(client *Client, name string, count int) error {
 }
 
 func TestABlockThatWaitsForItselfIsADeadlockThatMatchesItsBounds(t *testing.T) {
-	t.Setenv("HOLDFAST_DETECT_DEADLOCKS", "at-once")
-	client, name := realClient(t)
+	client, name := realClientWith(t, DetectAtOnce)
 	timed, cancel := context.WithTimeout(background, testTimeout)
 	defer cancel()
 	for _, ctx := range []context.Context{background, timed} {
@@ -280,14 +279,13 @@ func (p *orderedProgram) run(ctx context.Context, client *Client, seed uint64, l
 }
 
 func TestOrderedProgramsNeverDeadlock(t *testing.T) {
-	t.Setenv("HOLDFAST_DETECT_DEADLOCKS", "at-once") // Else a false cycle with a time limit is only logged.
 	t.Run("without limits", func(t *testing.T) { runOrderedPrograms(t, false) })
 	t.Run("with children", func(t *testing.T) { runOrderedPrograms(t, true) })
 }
 
 func runOrderedPrograms(t *testing.T, hasChildren bool) {
-	one, name := realClient(t)
-	other, _ := realClient(t)
+	one, name := realClientWith(t, DetectAtOnce) // Else a false cycle with a time limit is only logged.
+	other, _ := realClientWith(t, DetectAtOnce)
 	p := orderedProgram{prefix: name, hasChildren: hasChildren, detached: make(chan error, 10_000)}
 	concurrently(t, 6, func(worker int) error {
 		for round := range 8 {

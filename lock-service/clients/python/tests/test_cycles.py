@@ -2,13 +2,11 @@
 
 import asyncio
 import math
-import os
 import random
 import threading
 import time
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any, NamedTuple
-from unittest import mock
 
 from scripted_peer import eventually
 from test_deadlock import NESTINGS, statements
@@ -141,9 +139,8 @@ class CycleTest(WithService):
                 pass
             self.assertIs(type(first.exception(TIMEOUT)), holdfast.AcquireTimeoutError)
 
-    def test_the_variable_applies_unless_the_program_chooses(self) -> None:
-        with mock.patch.dict(os.environ, HOLDFAST_DETECT_DEADLOCKS="false"):
-            clients = {"busy": self.connect(), "deadlock": self.connect(detect_deadlocks=True)}
+    def test_without_detection_a_cycle_is_a_plain_timeout(self) -> None:
+        clients = {"busy": self.connect(detect_deadlocks=False), "deadlock": self.connect()}
         for code, client in clients.items():
             with self.assertRaises(holdfast.AcquireTimeoutError) as raised:
                 statements(client.lock(self.name), lambda: None, client.lock(self.name, wait=0.2))
@@ -151,5 +148,3 @@ class CycleTest(WithService):
 
     def test_an_unknown_value_is_refused(self) -> None:
         self.assertRaisesRegex(ValueError, "at-once", self.connect, detect_deadlocks="off")
-        with mock.patch.dict(os.environ, HOLDFAST_DETECT_DEADLOCKS="never"):
-            self.assertRaisesRegex(ValueError, "HOLDFAST_DETECT_DEADLOCKS.*never", self.connect)

@@ -2,12 +2,10 @@
 
 import asyncio
 import itertools
-import os
 import threading
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any
-from unittest import mock
 
 from scripted_peer import eventually
 from test_service import TIMEOUT, WithService
@@ -63,11 +61,9 @@ class LifetimeTest(WithService):
 
     def test_the_nearest_choice_wins_and_only_a_guess_is_logged(self) -> None:
         kinds = itertools.cycle(KINDS)
-        for choices in itertools.product([None, False, True], repeat=3):
-            of_lock, of_client, variable = choices
-            text = "" if variable is None else str(variable)
-            with mock.patch.dict(os.environ, HOLDFAST_RELEASE_ON_RETURN=text):
-                client = self.connect(release_on_return=of_client)
+        for choices in itertools.product([None, False, True], repeat=2):
+            of_lock, of_client = choices
+            client = self.connect(release_on_return=of_client)
             lock = client.lock(self.name, release_on_return=of_lock)
             chosen = next((it for it in choices if it is not None), None)
             logs = self.assertLogs if chosen is None else self.assertNoLogs

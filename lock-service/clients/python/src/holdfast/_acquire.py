@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from ._connection import CREDENTIAL_ERRORS, Message
 from ._cycles import Cycles
-from ._errors import AcquireTimeoutError, HoldfastError, deadlock
+from ._errors import AcquireTimeoutError, HoldfastError
 from ._holds import Grant, Hold, Keep, Pending, RunOutcome, grants_in
 from ._link import Call, Moment, SessionEndedError, failure
 from ._loop import first
@@ -192,8 +192,6 @@ class Acquisition:
             return None  # The id of a request that waits or holds is never forgotten.
         if reply.get("error") == "deadlock" and self._terms.waiter:
             raise WaitUnnamedError(self._cycles.refused(reply))
-        if reply.get("error") == "deadlock":  # The peers take the owner for the waiter.
-            raise deadlock(reply["message"], self._terms.wait)
         if "error" in reply:
             raise failure(reply, False)
         raise self._cycles.timeout()

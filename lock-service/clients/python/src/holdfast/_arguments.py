@@ -32,6 +32,12 @@ def callback(field: str, value: object) -> None:
         raise TypeError(f"{field} must be callable, not {type(value).__name__}")
 
 
+def switch(field: str, value: object) -> bool | None:
+    if value is None or isinstance(value, bool):
+        return value
+    raise ValueError(f"{field} must be True or False; it is {value!r}")
+
+
 def token(value: object) -> str | None:
     """Without the line ending and the byte order mark that a token file may have."""
     if value is None:

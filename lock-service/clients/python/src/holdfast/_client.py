@@ -10,12 +10,12 @@ from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterat
 from dataclasses import replace
 from typing import Any, TypeVar
 
-from . import _arguments, _reads, _returned, _switches
+from . import _arguments, _reads, _returned
 from ._acquire import Terms
 from ._connection import Message
 from ._connections import Settings
 from ._credentials import Credentials, Path, with_environment
-from ._cycles import Detection
+from ._cycles import Detection, detection_of
 from ._engine import Engine
 from ._errors import ClientClosedError
 from ._holds import Keep
@@ -53,8 +53,7 @@ class Client:
             or at once if none can. "at-once" always raises at once, and False never.
         release_on_return: the default for `lock` and the like.
 
-    The files are read now, and again for each connection, so they may be renewed in place. The last
-    two options default to `HOLDFAST_DETECT_DEADLOCKS` and `HOLDFAST_RELEASE_ON_RETURN`.
+    The files are read now, and again for each connection, so they may be renewed in place.
     """
 
     _current: Engine | None = None
@@ -77,7 +76,7 @@ class Client:
         detect_deadlocks: Detection | None = None,
         release_on_return: bool | None = None,
     ) -> None:
-        self._release_on_return = _switches.switch("release_on_return", release_on_return)
+        self._release_on_return = _arguments.switch("release_on_return", release_on_return)
         if on_session_lost is not None:
             _arguments.callback("on_session_lost", on_session_lost)
         self._settings = Settings(
@@ -87,7 +86,7 @@ class Client:
             owner=_owner(owner),
             credentials=Credentials(token, token_file, tls, tls_ca, tls_certificate, tls_key),
             on_session_lost=None if on_session_lost is None else Callback(on_session_lost),
-            detect_deadlocks=_switches.detection(detect_deadlocks),
+            detect_deadlocks=detection_of(detect_deadlocks),
         )
 
     @classmethod
@@ -199,11 +198,11 @@ class Client:
     ) -> LeaderLoop:
         """A loop that runs work whenever this client wins the election.
 
-        With `raise_after_loss`, which defaults to `HOLDFAST_RAISE_AFTER_LOSS`, the loop ends with
-        an exception that the work raises after a loss. Otherwise it logs that and campaigns again.
+        With `raise_after_loss`, the loop ends with an exception that the work raises after a loss.
+        Otherwise it logs that and campaigns again.
         """
         campaign = self.campaign(name, value, release_on_return=release_on_return)
-        return LeaderLoop(campaign, bool(_switches.switch("raise_after_loss", raise_after_loss)))
+        return LeaderLoop(campaign, bool(_arguments.switch("raise_after_loss", raise_after_loss)))
 
     def leader(self, name: str) -> Leader | None:
         """The leader of an election, by a linearizable read."""
@@ -310,7 +309,7 @@ class Client:
     def _lasting(self, terms: Terms, release_on_return: bool | None) -> Terms:
         if release_on_return is None:
             return replace(terms, release_on_return=self._release_on_return)
-        stated = _switches.switch("release_on_return", release_on_return)
+        stated = _arguments.switch("release_on_return", release_on_return)
         return replace(terms, release_on_return=stated)
 
     def _reading(self, read: Callable[[Link, str], Coroutine[Any, Any, T]], name: str) -> Job[T]:

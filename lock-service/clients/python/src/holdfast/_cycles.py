@@ -15,6 +15,14 @@ from ._threads import log
 Detection = bool | Literal["at-once"]
 
 
+def detection_of(value: Detection | None) -> Detection:
+    if value is None:
+        return True
+    if isinstance(value, bool) or value == "at-once":
+        return value
+    raise ValueError(f'detect_deadlocks must be True, False or "at-once"; it is {value!r}')
+
+
 class Cycles:
     """What one acquire knows about the cycles that it has been part of."""
 

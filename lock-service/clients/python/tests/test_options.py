@@ -1,7 +1,6 @@
-"""Programs of earlier releases, each with at most its setting of upgrading.md."""
+"""Programs with each choice of detect_deadlocks, release_on_return and raise_after_loss."""
 
 import asyncio
-import os
 import threading
 import urllib.parse
 import urllib.request
@@ -9,7 +8,6 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from typing import Any
-from unittest import mock
 
 from scripted_peer import eventually
 from test_service import ENDPOINTS, TIMEOUT, WithService
@@ -56,8 +54,8 @@ class Restart(Exception):
     pass
 
 
-class ReleasesTest(WithService):
-    def cross(self, first: Transfer, closing: Transfer) -> None:
+class OptionsTest(WithService):
+    def cross(self, first: Transfer, closing: Transfer, **options: Any) -> None:
         """Neither of two transfers in opposite orders may raise."""
         a, b = self.name, self.name + "/b"
         both_hold = threading.Barrier(2, timeout=TIMEOUT)
@@ -69,45 +67,40 @@ class ReleasesTest(WithService):
             eventually(lambda: self.client.read(b).waiting)
 
         runs = [
-            threads.submit(first, self.connect(), a, b, both_hold.wait),
-            threads.submit(closing, self.connect(), b, a, after_the_first),
+            threads.submit(first, self.connect(**options), a, b, both_hold.wait),
+            threads.submit(closing, self.connect(**options), b, a, after_the_first),
         ]
         for run in runs:
             run.result(TIMEOUT)
 
-    def setting(self, **variables: str) -> None:
-        patch = mock.patch.dict(os.environ, variables)
-        patch.start()
-        self.addCleanup(patch.stop)
-
-    def test_55f86a66_the_shorter_wait_backs_off(self) -> None:
+    def test_the_shorter_wait_backs_off(self) -> None:
         self.cross(on(holdfast.AcquireTimeoutError, 4), without_handler(7))
 
-    def test_55f86a66_both_back_off_after_wait_for(self) -> None:
+    def test_both_back_off_after_wait_for(self) -> None:
         self.cross(under_wait_for, under_wait_for)
 
-    def test_55f86a66_one_backs_off_after_wait_for(self) -> None:
-        self.setting(HOLDFAST_DETECT_DEADLOCKS="false")
-        self.cross(under_wait_for, without_handler(None))
+    def test_one_backs_off_after_wait_for(self) -> None:
+        self.cross(under_wait_for, without_handler(None), detect_deadlocks=False)
 
-    def test_55f86a66_both_test_the_code(self) -> None:
-        self.setting(HOLDFAST_DETECT_DEADLOCKS="false")
-        self.cross(*[backing_off(2, lambda error: error.code == "busy")] * 2)
+    def test_both_test_the_code(self) -> None:
+        self.cross(
+            *[backing_off(2, lambda error: error.code == "busy")] * 2, detect_deadlocks=False
+        )
 
-    def test_7c7defb0_both_catch_only_the_deadlock(self) -> None:
+    def test_both_catch_only_the_deadlock(self) -> None:
         for wait in None, 3:
             self.cross(*[on(holdfast.DeadlockError, wait)] * 2)
 
-    def test_7c7defb0_only_the_closing_block_has_a_handler(self) -> None:
-        self.setting(HOLDFAST_DETECT_DEADLOCKS="at-once")
-        self.cross(without_handler(600), on(holdfast.DeadlockError, 600))
+    def test_only_the_closing_block_has_a_handler(self) -> None:
+        self.cross(
+            without_handler(600), on(holdfast.DeadlockError, 600), detect_deadlocks="at-once"
+        )
 
-    def test_55f86a66_the_lock_guards_only_the_start_of_a_worker(self) -> None:
-        self.setting(HOLDFAST_RELEASE_ON_RETURN="true")
+    def test_the_lock_guards_only_the_start_of_a_worker(self) -> None:
         may_end = threading.Event()
         self.addCleanup(may_end.set)
 
-        @self.connect().lock(self.name, wait=0)
+        @self.connect(release_on_return=True).lock(self.name, wait=0)
         def start() -> threading.Thread:
             worker = threading.Thread(target=may_end.wait)
             worker.start()
@@ -115,9 +108,9 @@ class ReleasesTest(WithService):
 
         self.assertTrue(start().is_alive() and start().is_alive())
 
-    def lead_twice(self, in_asyncio: bool) -> None:
+    def lead_twice(self, in_asyncio: bool, **options: Any) -> None:
         """The work of the first term raises after a loss."""
-        loop, terms = self.client.leader_loop(self.name, "host-1"), []
+        loop, terms = self.client.leader_loop(self.name, "host-1", **options), []
 
         def work(lease: holdfast.Lease) -> None:
             terms.append(lease.token)
@@ -142,12 +135,11 @@ class ReleasesTest(WithService):
         )
         urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request).close()
 
-    def test_55f86a66_a_deposed_leader_raises_to_be_restarted(self) -> None:
-        self.setting(HOLDFAST_RAISE_AFTER_LOSS="true")
+    def test_a_deposed_leader_raises_to_be_restarted(self) -> None:
         for in_asyncio in False, True:
-            self.assertRaises(Restart, self.lead_twice, in_asyncio)
+            self.assertRaises(Restart, self.lead_twice, in_asyncio, raise_after_loss=True)
 
-    def test_7c7defb0_a_deposed_leader_leads_again(self) -> None:
+    def test_a_deposed_leader_leads_again(self) -> None:
         for in_asyncio in False, True:
             with self.assertLogs("holdfast"):
                 self.lead_twice(in_asyncio)
