@@ -903,7 +903,6 @@
                     <include>io/holdfast/api/*.java</include>
                     <include>io/holdfast/client/*.java</include>
                     <include>io/holdfast/client/spi/*.java</include>
-                    <include>io/holdfast/client/testing/*.java</include>
                     <include>io/holdfast/testing/*.java</include>
                     <include>io/holdfast/testcontainers/*.java</include>
                     <include>io/holdfast/jdbc/*.java</include>

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * threads. Each acquire competes for itself, also within one process. Exclusive unless {@link
  * #shared()} or {@link #semaphore(int)} say otherwise.
  */
-public final class DistributedLock implements PlainLockSource {
+public final class DistributedLock {
   /** Shared by the locks of one session. */
   record Context(
       Calls calls,
@@ -408,7 +408,6 @@ public final class DistributedLock implements PlainLockSource {
   }
 
   /** This lock as a {@code java.util.concurrent} lock. */
-  @Override
   public ThreadLock asLock() {
     keep.requireNone();
     return new LockView(this, context.threadHolds());

@@ -4,10 +4,8 @@ import io.holdfast.api.Event;
 import io.holdfast.client.internal.common.CallFailure;
 import io.holdfast.client.internal.watch.WatchCore;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +16,6 @@ final class WatchDelivery implements WatchCore.Listener {
 
   private final Calls calls;
   private final WatchListener listener;
-  private final Consumer<Event.LockChanged> changes;
   private final Executor lane;
   private final int waitingMax;
   private final AtomicInteger waiting = new AtomicInteger();
@@ -33,24 +30,6 @@ final class WatchDelivery implements WatchCore.Listener {
     this.waitingMax = calls.windows().watchEvents();
     this.listener = listener;
     this.lane = calls.callbacks().newLane("the watch listener " + listener.getClass().getName());
-    this.changes = changesOf(listener);
-  }
-
-  /** Mocks and proxies replace default methods too, so the former one is no place to convert. */
-  @SuppressWarnings("deprecation")
-  private static Consumer<Event.LockChanged> changesOf(WatchListener listener) {
-    return isOfFirstRelease(listener)
-        ? listener::changed
-        : change -> listener.changed(LockChange.of(change));
-  }
-
-  private static boolean isOfFirstRelease(WatchListener listener) {
-    try {
-      return Modifier.isAbstract(
-          listener.getClass().getMethod("changed", LockChange.class).getModifiers());
-    } catch (NoSuchMethodException | LinkageError hiddenFromReflection) {
-      return false;
-    }
   }
 
   /** Whether a listener has its own {@code refused}, in place of the interface's default. */
@@ -90,7 +69,7 @@ final class WatchDelivery implements WatchCore.Listener {
     lane.execute(
         () -> {
           try {
-            changes.accept(change);
+            listener.changed(LockChange.of(change));
           } finally {
             delivered();
           }

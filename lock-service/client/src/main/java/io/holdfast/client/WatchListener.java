@@ -1,6 +1,5 @@
 package io.holdfast.client;
 
-import io.holdfast.api.Event;
 import io.holdfast.client.internal.common.ClientLog;
 import java.lang.System.Logger.Level;
 
@@ -11,17 +10,6 @@ import java.lang.System.Logger.Level;
 public interface WatchListener {
   /** A lock changed. Changes come in the order of the log. */
   void changed(LockChange change);
-
-  /**
-   * Called in place of {@link #changed(LockChange)} on a listener that was compiled against the
-   * first release, and so has only this method.
-   *
-   * @deprecated implement {@link #changed(LockChange)}
-   */
-  @Deprecated
-  default void changed(Event.LockChanged change) {
-    changed(LockChange.of(change));
-  }
 
   /**
    * Changes were lost, because the watch began too far back or only on a retry, or the client was
