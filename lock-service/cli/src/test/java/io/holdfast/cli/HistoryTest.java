@@ -161,6 +161,10 @@ class HistoryTest {
                 first.session(),
                 first.owner(),
                 1,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
   }
 

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -124,7 +125,11 @@ class MembershipTest {
 
   private static ClusterPlan first(int count, ClusterPlan all) {
     return new ClusterPlan(
-        all.clusterId(), all.directory(), all.peers().subList(0, count), List.of());
+        all.clusterId(),
+        all.directory(),
+        all.peers().subList(0, count),
+        List.of(),
+        Optional.empty());
   }
 
   private static ClusterPlan joining(ClusterPlan all) {

@@ -104,8 +104,7 @@ public final class DistributedLock {
    * <p>All leases between a grant and its recall have the same {@linkplain Lease#token() token}. If
    * this process dies, the lock stays taken for the session's TTL even if it was not in use. The
    * leases cannot {@link Lease#publish}, {@link Lease#endAfter} or {@linkplain
-   * Lease#release(Duration) keep the lock taken}. While a peer of the cluster is too old for
-   * caching, each release goes to the service.
+   * Lease#release(Duration) keep the lock taken}.
    *
    * <p>In deadlock detection, a cached lock counts only while it is in use, and only the 16 oldest
    * holds of a thread do. A cycle inside one client, such as a nested {@link #run}, is reported
@@ -356,7 +355,6 @@ public final class DistributedLock {
    * Waits for the lock, and holds it for at most a time; see {@link #maxHold}.
    *
    * @throws AcquireTimeoutException if it was not granted in time
-   * @throws InvalidRequestException if a peer of the cluster is too old to end a hold
    */
   public Lease acquire(Duration wait, Duration maxHold) throws InterruptedException {
     return maxHold(maxHold).acquire(wait);

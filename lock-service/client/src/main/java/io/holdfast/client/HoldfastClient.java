@@ -261,7 +261,6 @@ public final class HoldfastClient implements AutoCloseable {
    * @param limit at least 1
    * @return the previous limit; 0 if the semaphore was created
    * @throws LockMismatchException if the name is in use as a lock
-   * @throws InvalidRequestException if a peer of the cluster is too old
    */
   public int resize(String semaphore, int limit) throws InterruptedException {
     DistributedLock.requireName(semaphore);

@@ -353,9 +353,9 @@ public final class Lease implements AutoCloseable {
    * for a job that must not run more often than that.
    *
    * @param keepFor up to one day
-   * @throws RefusedException if the service refuses to keep the lock, for instance because a peer
-   *     is too old for it; the lease is still held, unless this is a {@link LeaseLostException} or
-   *     an {@link UnavailableException}
+   * @throws RefusedException if the service refuses to keep the lock, for instance because of a
+   *     limit; the lease is still held, unless this is a {@link LeaseLostException} or an {@link
+   *     UnavailableException}
    */
   public void release(Duration keepFor) {
     Calls.join(beginRelease(keepFor));

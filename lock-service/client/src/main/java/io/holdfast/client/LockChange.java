@@ -8,8 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a watched lock. Equality ignores its time, client and cause, which only describe it,
- * and which older peers do not send.
+ * A change of a watched lock. Equality ignores its time, client and cause, which only describe it.
  *
  * @param index log index of the entry that did it; one entry may cause several changes
  * @param session the session concerned, or 0
@@ -35,42 +34,6 @@ public record LockChange(
     Optional<Instant> time,
     Optional<String> client,
     Optional<Event.Cause> cause) {
-  /** A change without time, client and cause. */
-  public LockChange(
-      long index,
-      Type type,
-      String lock,
-      long session,
-      Optional<String> owner,
-      long token,
-      Optional<String> value,
-      boolean cached) {
-    this(
-        index,
-        type,
-        lock,
-        session,
-        owner,
-        token,
-        value,
-        cached,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  /** A change that concerns no cached hold. */
-  public LockChange(
-      long index,
-      Type type,
-      String lock,
-      long session,
-      Optional<String> owner,
-      long token,
-      Optional<String> value) {
-    this(index, type, lock, session, owner, token, value, false);
-  }
-
   /** The kind of change. */
   public enum Type {
     /** A holder got it. */

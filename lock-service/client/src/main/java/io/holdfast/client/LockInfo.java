@@ -52,18 +52,6 @@ public record LockInfo(
       Duration heldFor,
       boolean kept,
       boolean cached) {
-    /** A holder that is not cached. */
-    public Holder(
-        long session,
-        String owner,
-        long token,
-        HoldMode mode,
-        int permits,
-        Duration heldFor,
-        boolean kept) {
-      this(session, owner, token, mode, permits, heldFor, kept, false);
-    }
-
     static Holder of(io.holdfast.api.Holder holder) {
       return new Holder(
           holder.session(),

@@ -13,11 +13,6 @@ import io.holdfast.api.LockRow;
  */
 public record LockSummary(
     String name, int limit, long token, int holders, int waiting, boolean cached) {
-  /** A lock without a cached hold. */
-  public LockSummary(String name, int limit, long token, int holders, int waiting) {
-    this(name, limit, token, holders, waiting, false);
-  }
-
   static LockSummary of(LockRow row) {
     return new LockSummary(
         row.lock(),

@@ -30,7 +30,7 @@ import java.util.function.Function;
  * {@link Lease#period()} as a unique key in the job's transaction.
  *
  * <p>Every method throws {@link InvalidRequestException}, and runs nothing, if the period lies far
- * ahead of the leader's clock or a peer of the cluster is too old.
+ * ahead of the leader's clock.
  *
  * @see DistributedLock#oncePer
  */

@@ -166,7 +166,8 @@ class MonitoringTest {
     List<ClusterPlan.PeerPlan> peers = List.of(copy, plan.peer(2), plan.peer(WATCHED));
     try (LocalCluster copied =
         new LocalCluster(
-            new ClusterPlan(plan.clusterId(), folder, peers, plan.settings()), JVM_OPTIONS)) {
+            new ClusterPlan(plan.clusterId(), folder, peers, plan.settings(), Optional.empty()),
+            JVM_OPTIONS)) {
       copied.start(1);
       alerts.fires("PeerDuplicated", "to='peer-1'", "other_address='127.0.0.1'");
     }

@@ -55,12 +55,6 @@ public record ClusterPlan(
     }
   }
 
-  /** A plan without TLS and principals. */
-  public ClusterPlan(
-      String clusterId, Path directory, List<PeerPlan> peers, List<String> settings) {
-    this(clusterId, directory, peers, settings, Optional.empty());
-  }
-
   /** Peers 1 to {@code count} on consecutive ports. */
   public static ClusterPlan consecutive(
       String clusterId, Path directory, int count, int firstPeerPort, int firstClientPort) {
@@ -69,7 +63,7 @@ public record ClusterPlan(
       Path folder = directory.resolve("peer-" + (i + 1));
       peers.add(new PeerPlan(i + 1, firstPeerPort + i, firstClientPort + i, folder));
     }
-    return new ClusterPlan(clusterId, directory, List.copyOf(peers), List.of());
+    return new ClusterPlan(clusterId, directory, List.copyOf(peers), List.of(), Optional.empty());
   }
 
   /** Peers 1 to {@code count} on {@linkplain Ports reserved ports}. */
@@ -80,7 +74,7 @@ public record ClusterPlan(
       Path folder = directory.resolve("peer-" + id);
       peers.add(new PeerPlan(id, Ports.reserve(), Ports.reserve(), folder));
     }
-    return new ClusterPlan(clusterId, directory, List.copyOf(peers), List.of());
+    return new ClusterPlan(clusterId, directory, List.copyOf(peers), List.of(), Optional.empty());
   }
 
   /** The same plan with further configuration lines for every peer. */
