@@ -3,14 +3,11 @@ package io.holdfast.cli;
 import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.api.Limits;
-import io.holdfast.api.Reply;
 import io.holdfast.cli.bench.Load;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.cli.common.ExitCodes;
-import io.holdfast.cli.http.AdminClient;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
@@ -429,15 +426,6 @@ public class ClusterTest {
               "build of peer-3: +version \\S+ +commit " + Version.commit().substring(0, 7))
           .doesNotContain("?");
     }
-  }
-
-  @Test
-  void theLevelsOfAPeerThatDoesNotListThemComeFromItsWelcome() throws InterruptedException {
-    AdminClient peer = AdminClient.plainAt(cluster.plan().clientAddresses().get(0), PATIENCE);
-    Reply.ClusterState former =
-        new Reply.ClusterState("peer-1", null, 1, 1, 1, List.of(), null, -1);
-    assertThat(peer.levels(former).supported()).isEqualTo(Limits.FEATURE_LEVEL);
-    assertThat(peer.levels(former).enabled()).isNotNegative();
   }
 
   @Test

@@ -9,7 +9,6 @@ import io.holdfast.api.JobRow;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.LockOrder;
 import io.holdfast.api.LockRow;
-import io.holdfast.api.PeerRow;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Reply.MemberList;
 import io.holdfast.api.SessionRow;
@@ -70,15 +69,6 @@ public final class AdminClient {
     public Digest {
       Objects.requireNonNull(digest, "digest is missing");
     }
-  }
-
-  /**
-   * The feature levels of a peer; each is -1 if unknown.
-   *
-   * @param enabled the level in force, as far as the peer has applied the log
-   */
-  public record Levels(int supported, int enabled) {
-    public static final Levels UNKNOWN = new Levels(-1, -1);
   }
 
   /**
@@ -155,21 +145,6 @@ public final class AdminClient {
   /** Bootstraps a cluster whose peers are all empty. */
   public Response<Initialized> initialize(@Nullable String reason) throws InterruptedException {
     return post(withReason("/v1/cluster/init", reason), HttpApi.object(), Initialized.class);
-  }
-
-  /** The levels of the first endpoint, whichever release it runs, given its view of the cluster. */
-  public Levels levels(Reply.ClusterState view) {
-    for (PeerRow row : view.peers()) {
-      if (row.peer().equals(view.peer()) && row.supportedLevel() >= 0) {
-        return new Levels(row.supportedLevel(), view.enabledLevel());
-      }
-    }
-    return http.welcome(endpoints().get(0))
-        .map(
-            it ->
-                new Levels(
-                    it.path("level").asInt(0), it.path("enabledLevel").asInt(view.enabledLevel())))
-        .orElse(new Levels(-1, view.enabledLevel()));
   }
 
   /** Throws a {@link Problem} with the reason if the peer is not ready. */

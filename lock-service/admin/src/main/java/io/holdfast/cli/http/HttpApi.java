@@ -16,7 +16,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -327,24 +326,6 @@ public final class HttpApi {
         return request.getResponseCode() == 200 ? Optional.of(text) : Optional.empty();
       }
     } catch (IOException e) {
-      return Optional.empty();
-    }
-  }
-
-  /** One peer's {@code welcome} of the stream protocol; empty if it sends none. */
-  Optional<JsonNode> welcome(URI endpoint) {
-    try {
-      Optional<SSLContext> context = tls.map(Supplier::get);
-      if (context.isEmpty() && endpoint.getScheme().equals("https")) {
-        context = Optional.of(SSLContext.getDefault());
-      }
-      return Optional.of(
-          StreamHello.exchange(
-              endpoint,
-              context,
-              bearerToken.map(Supplier::get),
-              millis(shorter(CONNECT_TIMEOUT, timeout))));
-    } catch (IOException | NoSuchAlgorithmException e) {
       return Optional.empty();
     }
   }

@@ -1,7 +1,6 @@
 package io.holdfast.cli.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Set;
 
 /**
  * The service did not do what was asked. The message is a sentence for people; it names the field
@@ -9,7 +8,6 @@ import java.util.Set;
  */
 public final class Problem extends RuntimeException {
   private static final long serialVersionUID = 1L;
-  private static final Set<String> JOB_FILTER = Set.of("state", "search", "counts");
 
   /** What the caller may assume. */
   public enum Kind {
@@ -53,11 +51,7 @@ public final class Problem extends RuntimeException {
       code = "unauthorized";
       detail = "credentials are missing or invalid; pass a token with --auth-token-file FILE";
     }
-    if (code.equals("unknown-field") && JOB_FILTER.contains(body.path("field").asText())) {
-      detail = "a peer runs an older version without the states of jobs; upgrade all peers";
-    }
-    String cause = status == 405 ? "the peer runs an older version without this command: " : "";
-    return new Problem(kind, code, body.path("field").asText(""), cause + detail);
+    return new Problem(kind, code, body.path("field").asText(""), detail);
   }
 
   /** The service's error code, such as {@code not-found}; empty if it gave none. */
@@ -65,13 +59,9 @@ public final class Problem extends RuntimeException {
     return code;
   }
 
-  /**
-   * Whether a member could not be added because a removed peer had its id. Peers up to preview 7
-   * name no field, so their sentence decides.
-   */
+  /** Whether a member could not be added because a removed peer had its id. */
   public boolean refusesRetiredPeer() {
-    return code.equals("membership-refused")
-        && (field.equals("peer") || detail.contains("was removed before"));
+    return code.equals("membership-refused") && field.equals("peer");
   }
 
   /** The message without the error's code. */

@@ -8,18 +8,8 @@ import org.junit.jupiter.api.Test;
 
 class ProblemTest {
   @Test
-  void anUnknownFilterOfJobsMeansAnOlderPeer() {
-    ObjectNode body = HttpApi.object().put("error", "unknown-field").put("detail", "is unknown");
-    assertThat(Problem.of(400, body.put("field", "state"))).hasMessageContaining("older version");
-    assertThat(Problem.of(400, body.put("field", "other"))).hasMessage("unknown-field: is unknown");
-  }
-
-  @Test
-  void aRetiredPeerIsKnownByTheFieldOrByTheSentenceOfAnOlderPeer() {
+  void aRetiredPeerIsKnownByTheField() {
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("error", "membership-refused");
-    assertThat(
-            Problem.of(409, body.put("detail", "peer-3 was removed before")).refusesRetiredPeer())
-        .isTrue();
     assertThat(Problem.of(409, body.put("detail", "no")).refusesRetiredPeer()).isFalse();
     assertThat(Problem.of(409, body.put("field", "peer")).refusesRetiredPeer()).isTrue();
     assertThat(Problem.of(400, body.put("error", "invalid-request")).refusesRetiredPeer())

@@ -4,7 +4,6 @@ import io.holdfast.api.LeaderHint;
 import io.holdfast.api.PeerRow;
 import io.holdfast.api.Reply.ClusterState;
 import io.holdfast.cli.http.AdminClient;
-import io.holdfast.cli.http.AdminClient.Levels;
 import io.holdfast.cli.http.Problem;
 import io.holdfast.cli.http.Response;
 import java.net.InetSocketAddress;
@@ -33,13 +32,9 @@ final class ClusterStatus {
    * @param state that it is ready, or why it does not serve or answer
    */
   record Answer(
-      URI endpoint,
-      Optional<Response<ClusterState>> response,
-      boolean ready,
-      String state,
-      Levels levels) {
+      URI endpoint, Optional<Response<ClusterState>> response, boolean ready, String state) {
     private Answer(URI endpoint, boolean ready, String failure) {
-      this(endpoint, Optional.empty(), ready, failure, Levels.UNKNOWN);
+      this(endpoint, Optional.empty(), ready, failure);
     }
 
     Optional<ClusterState> cluster() {
@@ -118,8 +113,7 @@ final class ClusterStatus {
       }
       try {
         Response<ClusterState> view = admin.at(endpoint).cluster();
-        Levels levels = admin.at(endpoint).levels(view.reply());
-        return new Answer(endpoint, Optional.of(view), ready, state, levels);
+        return new Answer(endpoint, Optional.of(view), ready, state);
       } catch (Problem untold) {
         return new Answer(endpoint, ready, String.valueOf(untold.getMessage()));
       }

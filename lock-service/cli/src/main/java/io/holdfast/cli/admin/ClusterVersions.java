@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.api.PeerBuild;
 import io.holdfast.api.PeerRow;
+import io.holdfast.api.Reply.ClusterState;
 import io.holdfast.cli.admin.ClusterStatus.Answer;
 import io.holdfast.cli.admin.ClusterStatus.Row;
 import io.holdfast.cli.common.Table;
-import io.holdfast.cli.http.AdminClient.Levels;
 import io.holdfast.cli.http.Members;
 import java.io.PrintWriter;
 import java.util.List;
@@ -27,23 +27,28 @@ final class ClusterVersions {
   ClusterVersions(ClusterStatus status) {
     members = status.rows().stream().filter(row -> row.member().isPresent()).toList();
     hasLeaderView = status.leaderView().isPresent();
-    enabled = members.stream().mapToInt(row -> levels(row).enabled()).max().orElse(-1);
-    highestSupported = members.stream().mapToInt(row -> levels(row).supported()).max().orElse(-1);
+    enabled = members.stream().mapToInt(ClusterVersions::enabled).max().orElse(-1);
+    highestSupported = members.stream().mapToInt(ClusterVersions::supported).max().orElse(-1);
   }
 
   /** A peer's own word counts; for one that cannot be reached, the cluster's. */
-  private static Levels levels(Row row) {
-    Levels own = row.answer().map(Answer::levels).orElse(Levels.UNKNOWN);
-    int reported = row.member().map(PeerRow::supportedLevel).orElse(-1);
-    return own.supported() >= 0 ? own : new Levels(reported, own.enabled());
-  }
-
-  private static Optional<PeerBuild> build(Row row) {
+  private static Optional<PeerRow> described(Row row) {
     return row.answer()
         .flatMap(Answer::cluster)
         .map(view -> view.peers().stream().filter(it -> it.peer().equals(view.peer())).findFirst())
-        .orElse(row.member())
-        .map(PeerRow::build);
+        .orElse(row.member());
+  }
+
+  private static Optional<PeerBuild> build(Row row) {
+    return described(row).map(PeerRow::build);
+  }
+
+  private static int supported(Row row) {
+    return described(row).or(row::member).map(PeerRow::supportedLevel).orElse(-1);
+  }
+
+  private static int enabled(Row row) {
+    return row.answer().flatMap(Answer::cluster).map(ClusterState::enabledLevel).orElse(-1);
   }
 
   private boolean isHeldBack() {
@@ -52,7 +57,7 @@ final class ClusterVersions {
 
   /** The leader enables a level once every member responds to it and supports that level. */
   private Optional<String> obstacle(Row row) {
-    int supported = levels(row).supported();
+    int supported = supported(row);
     if (supported >= 0 && supported < highestSupported) {
       return Optional.of("supports " + supported);
     }
@@ -101,8 +106,8 @@ final class ClusterVersions {
       "build of " + row.peer() + ":",
       "version " + build.map(PeerBuild::version).orElse(UNKNOWN),
       "commit " + build.map(PeerBuild::commit).map(ClusterVersions::abbreviated).orElse(UNKNOWN),
-      "supported level " + text(levels(row).supported()),
-      "in force " + text(levels(row).enabled())
+      "supported level " + text(supported(row)),
+      "in force " + text(enabled(row))
     };
   }
 
@@ -123,8 +128,8 @@ final class ClusterVersions {
   static void putPeer(ObjectNode entry, Row row) {
     entry.put("version", build(row).map(PeerBuild::version).orElse(null));
     entry.put("commit", build(row).map(PeerBuild::commit).orElse(null));
-    entry.put("supportedLevel", orNull(levels(row).supported()));
-    entry.put("enabledLevel", orNull(levels(row).enabled()));
+    entry.put("supportedLevel", orNull(supported(row)));
+    entry.put("enabledLevel", orNull(enabled(row)));
   }
 
   private static @Nullable Integer orNull(int level) {

@@ -3,8 +3,8 @@ import { may } from "./access.js";
 import { confirm } from "./dialog.js";
 import { follow } from "./live.js";
 import { heldFor, holderOf, link, lockLink, state, table, terminal, who } from "./parts.js";
-import { ask, lockPath, path, requestId } from "./peer.js";
-import { mark, outcomeOf, readJobs, stateOf, time } from "./periods.js";
+import { ask, lockPath, path, requestId, read } from "./peer.js";
+import { mark, outcomeOf, stateOf, time } from "./periods.js";
 import { h } from "./view.js";
 import { count, name, shell, span } from "./words.js";
 
@@ -84,7 +84,7 @@ function history({ periods = [], lastAttempt }) {
 }
 
 export function open(app, lock) {
-  const shown = follow(app, () => readJobs({ prefix: lock, max: 1, state: "all" }));
+  const shown = follow(app, () => read("v1/jobs", { prefix: lock, max: 1, state: "all" }));
 
   function record([job]) {
     if (job?.lock !== lock) {

@@ -2,8 +2,8 @@
 import { scopes } from "./access.js";
 import { follow } from "./live.js";
 import { curl, link, notice, readable, state, table, terminal } from "./parts.js";
-import { path } from "./peer.js";
-import { legend, readJobs, stateOf, strip, time, TROUBLE } from "./periods.js";
+import { path, read } from "./peer.js";
+import { legend, stateOf, strip, time, TROUBLE } from "./periods.js";
 import { h } from "./view.js";
 import { count, name, shell, some, span } from "./words.js";
 
@@ -26,11 +26,10 @@ async function fill(list, query, isWanted) {
   for (const prefix of scopes(query.prefix)) {
     let { after } = query;
     while (after !== undefined && list.jobs.length <= ROWS) {
-      const page = await readJobs({ ...query, prefix, after, max: ROWS + 1 });
+      const page = await read("v1/jobs", { ...query, prefix, after, max: ROWS + 1 });
       list.jobs.push(...page.jobs.filter(isWanted));
       list.now = page.now;
       list.old ||= page.old;
-      list.unfiltered ||= page.unfiltered;
       after = page.after;
     }
   }
@@ -42,7 +41,7 @@ async function survey({ prefix: within, search }) {
   for (const prefix of scopes(within)) {
     let page = {};
     do {
-      page = await readJobs({ prefix, search, state: "trouble", counts: true, after: page.countAfter, max: 1 });
+      page = await read("v1/jobs", { prefix, search, state: "trouble", counts: true, after: page.countAfter, max: 1 });
       Object.entries(page.counts ?? {}).forEach(([each, number]) => { counts[each] = (counts[each] ?? 0) + number; });
     } while (page.countAfter !== undefined);
   }
@@ -69,10 +68,7 @@ async function load({ others, ...query }) {
   return { ...list, next, jobs: jobs.sort((one, other) => rank(one) - rank(other)) };
 }
 
-function summary({ counts, unfiltered }) {
-  if (unfiltered) {
-    return notice("warn", "The leader runs an older version.", h("p", null, "States, search and filters need an upgraded leader."));
-  }
+function summary({ counts }) {
   const all = Object.values(counts).reduce((total, each) => total + each, 0);
   const kinds = TROUBLE.filter((each) => counts[each] > 0).map((each) => `${count(counts[each])} ${each}`);
   return all === 0 ? null : h("div", { id: "summary", key: "summary" }, kinds.length === 0

@@ -1,27 +1,13 @@
 // How the pages of jobs show states, periods and times.
-import { read } from "./peer.js";
 import { h } from "./view.js";
 import { count } from "./words.js";
 
 export const TROUBLE = ["failing", "late", "overrunning", "missed"];
 
-const SIGNS = { failing: "bad", late: "bad", overdue: "bad", overrunning: "warn", missed: "warn", ok: "good" };
+const SIGNS = { failing: "bad", late: "bad", overrunning: "warn", missed: "warn", ok: "good" };
 
 /** Each outcome has a mark of its own, so colour is never the only sign. */
 const MARKS = { succeeded: "\u2713", failed: "\u2715", missed: "!", repaired: "R", running: "\u25b8", pending: "\u00b7" };
-
-/** A leader that is not upgraded yet refuses a filter, and knows neither states nor periods. */
-export async function readJobs({ prefix, after, max, ...filter }) {
-  try {
-    return await read("v1/jobs", { prefix, after, max, ...filter });
-  } catch (problem) {
-    if (problem.code !== "unknown-field") {
-      throw problem;
-    }
-    const page = await read("v1/jobs", { prefix, after, max });
-    return { ...page, after: page.more ? page.jobs.at(-1).lock : undefined, unfiltered: true };
-  }
-}
 
 const formats = new Map();
 
@@ -39,8 +25,7 @@ export function time(instant, zone = "UTC") {
 }
 
 export function stateOf(job) {
-  const word = job.state ?? (job.overdue ? "overdue" : job.lastAttempt.outcome);
-  return h("span", { class: `sign ${SIGNS[word] ?? ""}` }, word);
+  return h("span", { class: `sign ${SIGNS[job.state] ?? ""}` }, job.state);
 }
 
 export function outcomeOf(period) {
