@@ -21,16 +21,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** {@code holdfast history} with wrong options, and against a peer that has no such path. */
 class HistoryRefusalsTest {
   private final StringWriter output = new StringWriter();
-  private HttpServer olderPeer;
-  private HttpServer upgradedPeer;
-  private String endpoints;
+  private HttpServer peer;
 
   @BeforeEach
   void start() throws IOException {
-    olderPeer = peer(404, "{'error':'not-found','detail':'no such path'}");
-    upgradedPeer =
-        peer(200, "{'holds':[{'token':7,'session':1,'owner':'release-7'}],'missing':[]}");
-    endpoints = address(olderPeer);
+    peer = peer(404, "{'error':'not-found','detail':'no such path'}");
   }
 
   private static HttpServer peer(int status, String answer) throws IOException {
@@ -54,8 +49,7 @@ class HistoryRefusalsTest {
 
   @AfterEach
   void stop() {
-    olderPeer.stop(0);
-    upgradedPeer.stop(0);
+    peer.stop(0);
   }
 
   @Test
@@ -65,18 +59,9 @@ class HistoryRefusalsTest {
   }
 
   @Test
-  void anUpgradedPeerIsAskedInstead() {
-    endpoints += "," + address(upgradedPeer);
-
-    assertThat(history("a")).isZero();
-    assertThat(output.toString()).contains("release-7");
-  }
-
-  @Test
   void anOutageIsNotBlamedOnTheVersion() throws IOException {
-    upgradedPeer.stop(0);
-    upgradedPeer = peer(503, "{'error':'overloaded','detail':'too many readers'}");
-    endpoints += "," + address(upgradedPeer);
+    peer.stop(0);
+    peer = peer(503, "{'error':'overloaded','detail':'too many readers'}");
 
     assertThat(history("a")).isEqualTo(ExitCodes.UNAVAILABLE);
     assertThat(output.toString()).contains("too many readers").doesNotContain("older version");
@@ -96,7 +81,7 @@ class HistoryRefusalsTest {
   }
 
   private int history(String... options) {
-    List<String> line = new ArrayList<>(List.of("history", "-e", endpoints));
+    List<String> line = new ArrayList<>(List.of("history", "-e", address(peer)));
     line.addAll(List.of(options));
     PrintWriter both = new PrintWriter(output, true);
     return Main.commandLine().setOut(both).setErr(both).execute(line.toArray(String[]::new));

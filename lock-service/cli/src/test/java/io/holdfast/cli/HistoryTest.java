@@ -112,7 +112,6 @@ class HistoryTest {
     assertThat(tokensOf(history(3, lock, "--json", "--since", inThirdHold))).startsWith("3");
     assertThat(history(1, lock, "--until", "1h"))
         .contains("No hold of orders/42 is on record for that time.");
-    assertThat(history(1, lock, "--json")).contains("\"firstIndex\":1,", "\"firstTime\":");
     assertRecords("leaseLost", holds);
     await("the forced release")
         .until(

@@ -216,16 +216,16 @@ class StatusTest {
   }
 
   @Test
-  void jsonListsTheGivenEndpointsWithTheirAnswerOrFailure() throws IOException {
+  void jsonHasEachPeersAnswerOrFailure() throws IOException {
     peers.get(2).refuses = true;
     String endpoints = peers.get(2).address() + "," + peers.get(1).address();
     Main.commandLine()
         .setOut(new PrintWriter(out, true))
         .execute("status", "--json", "--endpoints=" + endpoints);
 
-    JsonNode listed = new ObjectMapper().readTree(out.toString()).path("endpoints");
-    assertThat(String.join(",", listed.findValuesAsText("endpoint"))).isEqualTo(endpoints);
-    assertThat(listed.at("/0/failure").asText()).contains("wrong token");
+    JsonNode listed = new ObjectMapper().readTree(out.toString()).path("peers");
+    assertThat(listed.at("/2/endpoint").asText()).isEqualTo(peers.get(2).address());
+    assertThat(listed.at("/2/state").asText()).contains("wrong token");
     assertThat(listed.at("/1/cluster/peer").asText()).isEqualTo("peer-2");
   }
 

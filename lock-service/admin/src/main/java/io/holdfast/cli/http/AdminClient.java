@@ -18,7 +18,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -391,34 +390,16 @@ public final class AdminClient {
             + (until == null ? "" : "&until=" + until)
             + (cursor == null ? "" : "&cursor=" + HttpApi.encode(cursor));
     String path = "/v1/history/" + HttpApi.encodeName(lock) + query;
-    // During a rolling upgrade, the peer that answers first may not know the path.
-    List<AdminClient> peers = new ArrayList<>(List.of(this));
-    endpoints().forEach(endpoint -> peers.add(at(endpoint)));
-    Problem failure =
-        new Problem(
-            Problem.Kind.REFUSED,
-            "every endpoint runs an older version without a history of holds; pass an upgraded peer"
-                + " with --endpoints");
-    for (AdminClient peer : peers) {
-      try {
-        return peer.get(path, LockHistory.class);
-      } catch (Problem problem) {
-        if (problem.code().equals(ErrorCode.NOT_FOUND.wireName())) {
-          continue;
-        }
-        if (peer.equals(this) || problem.kind() == Problem.Kind.REFUSED) {
-          throw problem; // No other endpoint can do better.
-        }
-        failure = problem;
-      }
+    try {
+      return get(path, LockHistory.class);
+    } catch (Problem problem) {
+      throw problem.code().equals(ErrorCode.NOT_FOUND.wireName())
+          ? new Problem(
+              Problem.Kind.REFUSED,
+              "the peer runs an older version without a history of holds; pass only upgraded peers"
+                  + " with --endpoints")
+          : problem;
     }
-    throw failure;
-  }
-
-  /** The fields {@code firstIndex} and {@code firstTime}: where a peer's recent events begin. */
-  public ObjectNode firstEvent(String lock) throws InterruptedException {
-    String path = "/v1/recent/" + HttpApi.encodeName(lock) + "?before=1";
-    return get(path, ObjectNode.class).reply().retain("firstIndex", "firstTime");
   }
 
   /** The reply is {@link Reply.Granted}, {@link Reply.Busy} or {@link Reply.Queued}. */

@@ -188,11 +188,6 @@ final class ClusterStatus {
     return newestView().orElseThrow().roleName(member.peer());
   }
 
-  /** The answers of the addresses that the user gave, in their order. */
-  List<Answer> ofEndpoints() {
-    return answers.subList(0, admin.endpoints().size());
-  }
-
   /** Every member, then every other address that was asked. */
   List<Row> rows() {
     List<Row> rows = new ArrayList<>();

@@ -87,8 +87,7 @@ public final class HistoryCommand implements Callable<Integer> {
 
   @Option(
       names = "--json",
-      description =
-          "Print one JSON object, without the fields that are unknown. Its firstIndex and firstTime say where the peer's recent events begin, not its history.")
+      description = "Print one JSON object, without the fields that are unknown.")
   private boolean json;
 
   private final DateTimeFormatter withMillis =
@@ -120,7 +119,6 @@ public final class HistoryCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       ObjectNode all = HttpApi.object().put("lock", lock).put("more", more);
-      all.setAll(admin.firstEvent(lock));
       all.putArray("holds").addAll(holds.values().stream().map(Response::body).toList());
       all.putArray("missing").addAll(missing.values());
       out.println(HttpApi.text(all));

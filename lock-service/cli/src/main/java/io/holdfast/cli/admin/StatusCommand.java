@@ -171,15 +171,6 @@ public final class StatusCommand implements Callable<Integer> {
       ClusterVersions.putPeer(entry, row);
     }
     new ClusterVersions(status).putCluster(root);
-    ArrayNode endpoints = root.putArray("endpoints");
-    for (Answer answer : status.ofEndpoints()) {
-      ObjectNode entry = endpoints.addObject().put("endpoint", answer.endpoint().getAuthority());
-      answer
-          .response()
-          .ifPresentOrElse(
-              cluster -> entry.set("cluster", cluster.body()),
-              () -> entry.put("failure", answer.state()));
-    }
     out.println(HttpApi.text(root));
   }
 }
