@@ -32,8 +32,7 @@ class SessionModelTest {
   private RequestId answerAndEvict(String text) {
     RequestId id = RequestId.of(text);
     Request release = new Request.Release(session.id, id, "lock", "owner", 1);
-    session.remember(
-        new Stored(release, new Reply.Released("lock"), false), Tenancy.UNLIMITED, true);
+    session.remember(new Stored(release, new Reply.Released("lock"), false), Tenancy.UNLIMITED);
     session.evict(id);
     return id;
   }
