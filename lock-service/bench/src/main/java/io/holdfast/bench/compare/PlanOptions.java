@@ -117,7 +117,8 @@ final class PlanOptions {
       names = "--scale-locks",
       paramLabel = "N",
       defaultValue = "1000000",
-      description = "The same for held locks (default: ${DEFAULT-VALUE}).")
+      description =
+          "Held locks in the part 'scale'; 0 for no such state (default: ${DEFAULT-VALUE}).")
   private int scaleLocks;
 
   @Option(
@@ -133,7 +134,7 @@ final class PlanOptions {
       paramLabel = "N",
       split = ",",
       defaultValue = "1,50,200",
-      description = "Its delays each way, in milliseconds (default: ${DEFAULT-VALUE}).")
+      description = "Delays each way in the part 'links', in ms (default: ${DEFAULT-VALUE}).")
   private List<Integer> linkDelays = new ArrayList<>();
 
   Plan plan(SystemOptions systems, OptionCheck check) {
