@@ -1,7 +1,5 @@
 package io.holdfast.chaos.descriptor;
 
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -28,7 +26,6 @@ record DescriptorJson(JsonNode content, Descriptor fields) {
       JsonMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
           .withCoercionConfigDefaults(
               types ->
                   Stream.of(CoercionInputShape.values())
@@ -56,11 +53,24 @@ record DescriptorJson(JsonNode content, Descriptor fields) {
       throw Fields.expected("", content.isMissingNode() ? null : content, "an object");
     }
     try {
-      return new DescriptorJson(content, JSON.treeToValue(content, Descriptor.class));
+      Descriptor fields = JSON.treeToValue(content, Descriptor.class);
+      refuseNulls("", content);
+      return new DescriptorJson(content, fields);
     } catch (JsonMappingException e) {
       throw mismatch(content, e);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(e.getOriginalMessage(), e);
+    }
+  }
+
+  /** Jackson binds null like a missing field, which would select a default unnoticed. */
+  private static void refuseNulls(String path, JsonNode value) {
+    if (value.isNull()) {
+      throw Fields.wrong(path, "is null; give it a value, or leave it out");
+    }
+    value.properties().forEach(it -> refuseNulls(Fields.member(path, it.getKey()), it.getValue()));
+    for (int at = 0; value.isArray() && at < value.size(); at++) {
+      refuseNulls(Fields.element(path, at), value.get(at));
     }
   }
 
@@ -73,7 +83,7 @@ record DescriptorJson(JsonNode content, Descriptor fields) {
         path = Fields.element(path, step.getIndex());
         value = value.path(step.getIndex());
       } else {
-        path = path.isEmpty() ? name : path + "." + name;
+        path = Fields.member(path, name);
         value = value.path(name);
       }
     }
@@ -107,7 +117,7 @@ record DescriptorJson(JsonNode content, Descriptor fields) {
   }
 
   boolean has(String field) {
-    return content.hasNonNull(field);
+    return content.has(field);
   }
 
   /** Refuses these fields if {@code other} is given. */

@@ -65,6 +65,10 @@ final class Fields {
     return number(path, value, 1, PORT_MAX);
   }
 
+  static String member(String path, String name) {
+    return path.isEmpty() ? name : path + "." + name;
+  }
+
   static String element(String path, int index) {
     return path + "[" + index + "]";
   }

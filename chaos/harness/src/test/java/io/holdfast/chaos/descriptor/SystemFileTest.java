@@ -1,6 +1,5 @@
 package io.holdfast.chaos.descriptor;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -107,6 +106,10 @@ class SystemFileTest {
           "command": ["toy", null]            | 'command[1]' is null
           "settings": {"a": null}             | 'settings.a' is null
           "settings": {"a": true}             | 'settings.a' is true; expected a string
+          "ready": null                       | 'ready' is null
+          "ready": {"http": null}             | 'ready.http' is null
+          "settings": null                    | 'settings' is null
+          "image": ["redis"]                  | 'image' is ["redis"]; expected a string, or an object
           "settings": []                      | 'settings' is []; expected an object
           "failsOverAfter": 60                | 'failsOverAfter' is 60; expected an object
           "port": "7000"                      | 'port' is "7000"
@@ -158,14 +161,14 @@ class SystemFileTest {
         .containsExactly("é");
   }
 
-  @Test
-  void anotherEncodingIsRefused() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"ISO-8859-1, é, not UTF-8", "UTF-16LE, cat, UTF-16 without a byte order mark"})
+  void anotherEncodingIsRefused(String encoding, String driver, String cause) throws IOException {
     Path file =
-        Files.writeString(folder.resolve("toy.json"), LEAST.replace("cat", "é"), ISO_8859_1);
+        Files.writeString(
+            folder.resolve("toy.json"), LEAST.replace("cat", driver), Charset.forName(encoding));
 
-    assertThatIOException()
-        .isThrownBy(() -> SystemFile.read(file))
-        .withMessageContaining("not UTF-8");
+    assertThatIOException().isThrownBy(() -> SystemFile.read(file)).withMessageContaining(cause);
   }
 
   @Test

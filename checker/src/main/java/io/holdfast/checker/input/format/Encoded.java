@@ -31,12 +31,15 @@ public record Encoded(InputStream bytes, Charset charset) {
 
   /** The text of a small file or pipe. The caller names the file in an error. */
   public static String read(Path file) throws IOException {
-    Encoded text = of(new ByteArrayInputStream(Files.readAllBytes(file)));
+    Encoded content = of(new ByteArrayInputStream(Files.readAllBytes(file)));
     try {
-      return text.charset
-          .newDecoder()
-          .decode(ByteBuffer.wrap(text.bytes.readAllBytes()))
-          .toString();
+      ByteBuffer bytes = ByteBuffer.wrap(content.bytes.readAllBytes());
+      String text = content.charset.newDecoder().decode(bytes).toString();
+      if (text.indexOf(0) >= 0) {
+        throw new IOException(
+            "it is binary, or UTF-16 without a byte order mark; save it as UTF-8");
+      }
+      return text;
     } catch (CharacterCodingException e) {
       throw new IOException("it is not UTF-8 text, nor UTF-16 with a byte order mark", e);
     }

@@ -69,7 +69,6 @@ public final class PrincipalsFile {
       JsonMapper.builder()
           .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
           .withCoercionConfigDefaults(
               types ->
                   Stream.of(CoercionInputShape.values())
@@ -129,7 +128,9 @@ public final class PrincipalsFile {
       throw wrong("the file", "an object");
     }
     try {
-      return JSON.treeToValue(root, Content.class);
+      Content content = JSON.treeToValue(root, Content.class);
+      refuseNulls("principals", root.path("principals"));
+      return content;
     } catch (UnrecognizedPropertyException e) {
       List<String> known =
           Stream.of(e.getReferringClass().getRecordComponents())
@@ -140,6 +141,17 @@ public final class PrincipalsFile {
           "only the fields " + known + " and not " + quoted(e.getPropertyName()));
     } catch (MismatchedInputException e) {
       throw wrong(place(e.getPath()), kind(e.getTargetType()));
+    }
+  }
+
+  /** Jackson binds null like a missing field. */
+  private static void refuseNulls(String place, JsonNode value) {
+    if (value.isNull()) {
+      throw wrong(place, "a value, not null");
+    }
+    value.properties().forEach(it -> refuseNulls(place + "." + it.getKey(), it.getValue()));
+    for (int i = 0; value.isArray() && i < value.size(); i++) {
+      refuseNulls(place + "[" + i + "]", value.get(i));
     }
   }
 
