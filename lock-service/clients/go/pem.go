@@ -9,7 +9,7 @@ import (
 )
 
 var (
-	pemBlock = regexp.MustCompile(`(?ms)^-----BEGIN .*?(^-----[^\n]*|\z)`)
+	pemBlock = regexp.MustCompile(`(?ms)^[ \t]*-----BEGIN .*?(^-----[^\n]*|\z)`)
 	// Files that were concatenated may each have a byte order mark.
 	markAfterBlock   = regexp.MustCompile(`(?m)^(-----END .*\n)\x{feff}`)
 	emptyLine        = regexp.MustCompile(`\n\s*\n`)
@@ -29,6 +29,8 @@ func (f *file) pem() (certificates []*x509.Certificate, others []byte, err error
 		source, line := text[at[0]:at[1]], 1+bytes.Count(text[:at[0]], []byte("\n"))
 		block, _ := pem.Decode(bytes.TrimSpace(source))
 		switch {
+		case source[0] != '-':
+			return nil, nil, invalid("%s, line %d: the block is indented; unindent it or comment it out", f.name, line)
 		case block != nil && otherLabel.MatchString(block.Type):
 			others = append(others, pem.EncodeToMemory(block)...)
 		case block == nil || len(block.Headers) > 0 || emptyLine.Match(source):

@@ -89,6 +89,10 @@ function contextOf(texts: Texts): SecureContext {
   const [ca, cert, key] = texts;
   // Node ignores an empty text, and would then trust its own CAs. It also ignores a malformed CA.
   if (texts.includes("")) throw new Error("a file is empty");
+  // OpenSSL would skip it silently.
+  if (texts.some((text) => /^[ \t]+-----BEGIN /m.test(text ?? ""))) {
+    throw new Error("a block is indented; unindent it or comment it out");
+  }
   if (ca !== undefined) new crypto.X509Certificate(ca);
   return tls.createSecureContext({ ca, cert, key, allowPartialTrustChain: true });
 }

@@ -3,10 +3,14 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import type { Client } from "holdfast-client";
 import { FakePeer } from "./fake-peer.mts";
 import { directory } from "./files.mts";
 
 const generate = process.env.PEM_FILES ?? join(import.meta.dirname, "../../pem-files/generate");
+
+/** Node trusts the CAs before a damaged block, where `openssl verify` refuses the file. */
+const DAMAGED_AFTER_A_GOOD_CA = ["comment-on-body", "empty-line", "truncated"];
 
 test("the shared PEM files give the same connections as with OpenSSL", async (t) => {
   const cases = execFileSync(generate, [directory], { encoding: "utf8" }).trim().split("\n");
@@ -14,23 +18,24 @@ test("the shared PEM files give the same connections as with OpenSSL", async (t)
   const ca = readFileSync(join(directory, "plain/ca.pem"));
   const peer = await FakePeer.start(t, { cert: own, key: own, ca, requestCert: true });
 
-  /** A failed handshake warns at once, whereas the call would retry until its timeout. */
-  async function connects(name: string): Promise<boolean> {
-    const [caFile, keyFile] = [join(directory, name, "ca.pem"), join(directory, name, "own.pem")];
-    try {
-      const client = peer.client({
-        caFile,
-        certificateFile: keyFile,
-        keyFile,
-        onWarning: () => void client.close(),
-      });
-      return await client.withLock("a", () => true);
-    } catch {
-      return false;
-    }
-  }
-
-  for (const [name = "", outcome] of cases.map((line) => line.split("|"))) {
-    assert.equal(await connects(name), outcome === "accepted", name);
+  for (const [name = "", outcome, cause] of cases.map((line) => line.split("|"))) {
+    await t.test(name, async () => {
+      const [caFile, keyFile] = [join(directory, name, "ca.pem"), join(directory, name, "own.pem")];
+      const warning = Promise.withResolvers<string>();
+      const open = (): Client =>
+        peer.client({ caFile, certificateFile: keyFile, keyFile, onWarning: warning.resolve });
+      if (outcome === "unusable" && !DAMAGED_AFTER_A_GOOD_CA.includes(name)) {
+        const message = cause === "is indented" ? /\.pem.*is indented/ : /cannot use .*\.pem/;
+        assert.throws(open, { code: "invalid-request", message });
+        return;
+      }
+      const client = open();
+      // A failed handshake warns at once, whereas the call retries until its timeout.
+      const result = await Promise.race([client.withLock("a", () => "accepted"), warning.promise]);
+      await client.close();
+      // In one case it is the peer that refuses the client's chain.
+      const refusal = name === "commented-intermediate" ? /socket hang up/ : /certificate/;
+      assert.match(result, outcome === "accepted" ? /^accepted$/ : refusal);
+    });
   }
 });

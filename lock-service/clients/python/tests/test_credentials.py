@@ -151,7 +151,9 @@ class CredentialsTest(ScriptedTest):
         (ca, key), (_, other_key) = self.issue("one"), self.issue("two")
         self.token.write_text("secret\nsecret\n")
         (half := self.files / "half").write_text(ca.read_text() + ca.read_text()[:99])
+        (indented := self.files / "more").write_text(ca.read_text() + " " + ca.read_text())
         for message, options in {
+            "CA file .*is indented": {"tls_ca": indented},
             "token file .*missing: No such file": {"token_file": self.files / "missing"},
             "token file .*exactly one line": {"token_file": self.token},
             "either token or token_file": {"token": "secret", "token_file": self.token},

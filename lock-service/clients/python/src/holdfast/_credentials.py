@@ -210,6 +210,8 @@ def _as_utf8(path: str) -> Iterator[str]:
     """
     content = _read(path)
     text = _decode(content).encode()
+    if re.search(rb"(?m)^[ \t]+-----BEGIN ", text):  # OpenSSL would skip it silently.
+        raise ValueError("a block is indented; unindent it or comment it out")
     if text == content and os.path.isfile(path):
         yield path
     elif hasattr(os, "memfd_create") and os.path.isdir("/proc/self/fd"):

@@ -26,6 +26,10 @@ public final class PemFile {
   public static final int BYTES_MAX = 4 * 1024 * 1024;
 
   private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 #]+)-----");
+
+  /** OpenSSL skips such a block silently, which may show only when its CA is first needed. */
+  private static final Pattern INDENTED = Pattern.compile("[ \t]+-----BEGIN ");
+
   private static final Pattern CERTIFICATE = Pattern.compile("(X509 )?CERTIFICATE");
   private static final Pattern KEY = Pattern.compile(".*PRIVATE KEY");
   private static final Pattern IGNORED =
@@ -75,15 +79,19 @@ public final class PemFile {
   /**
    * Splits the text of a file into blocks.
    *
-   * @throws IOException if a block is incomplete or has an unknown label
+   * @throws IOException if a block is indented, is incomplete or has an unknown label
    */
   public static PemFile parse(Path file, String text) throws IOException {
     // Files that were concatenated may each have a byte order mark.
     List<String> lines = List.of(text.replaceAll("(?md)^(-----END .*\n)\uFEFF", "$1").split("\n"));
     List<Block> blocks = new ArrayList<>();
     for (int at = 0; at < lines.size(); at++) {
+      String place = file + ", line " + (at + 1);
+      if (INDENTED.matcher(lines.get(at)).lookingAt()) {
+        throw new IOException(place + ": the block is indented; unindent it or comment it out");
+      }
       if (lines.get(at).startsWith("-----BEGIN ")) {
-        blocks.add(block(file + ", line " + (at + 1), lines.subList(at, lines.size())));
+        blocks.add(block(place, lines.subList(at, lines.size())));
       }
     }
     return new PemFile(file, blocks);
