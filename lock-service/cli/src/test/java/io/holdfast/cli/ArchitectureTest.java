@@ -61,6 +61,8 @@ class ArchitectureTest {
             "io.holdfast.server.log.Logging",
             "io.holdfast.server.log.AuditFile",
             "io.holdfast.cli.cluster.ChildProcess",
+            // Its files last for one benchmark or conformance run.
+            "io.holdfast.cli.cluster.ServerCertificate",
             // It rewrites a local peer's configuration before each start, and has no server code.
             "io.holdfast.cli.cluster.ClusterPlan");
   }
