@@ -87,14 +87,20 @@ function tokenOf([text]: Texts): string {
 
 function contextOf(texts: Texts): SecureContext {
   const [ca, cert, key] = texts;
-  // Node ignores an empty text, and would then trust its own CAs. It also ignores a malformed CA.
+  // Node ignores an empty text, and would then trust its own CAs.
   if (texts.includes("")) throw new Error("a file is empty");
   // OpenSSL would skip it silently.
   if (texts.some((text) => /^[ \t]+-----BEGIN /m.test(text ?? ""))) {
     throw new Error("a block is indented; unindent it or comment it out");
   }
-  if (ca !== undefined) new crypto.X509Certificate(ca);
+  if (ca !== undefined) requireCertificates(ca);
   return tls.createSecureContext({ ca, cert, key, allowPartialTrustChain: true });
+}
+
+/** Node stops reading CAs at a damaged one, without an error. */
+function requireCertificates(pem: string): void {
+  const blocks = pem.split(/^(?=-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----\s*$)/m);
+  for (const block of [pem, ...blocks.slice(1)]) new crypto.X509Certificate(block);
 }
 
 function filesOf(names: Texts, parse: (texts: Texts) => unknown): Files {

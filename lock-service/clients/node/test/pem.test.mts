@@ -9,9 +9,6 @@ import { directory } from "./files.mts";
 
 const generate = process.env.PEM_FILES ?? join(import.meta.dirname, "../../pem-files/generate");
 
-/** Node trusts the CAs before a damaged block, where `openssl verify` refuses the file. */
-const DAMAGED_AFTER_A_GOOD_CA = ["comment-on-body", "empty-line", "truncated"];
-
 test("the shared PEM files give the same connections as with OpenSSL", async (t) => {
   const cases = execFileSync(generate, [directory], { encoding: "utf8" }).trim().split("\n");
   const own = readFileSync(join(directory, "plain/own.pem"));
@@ -24,7 +21,7 @@ test("the shared PEM files give the same connections as with OpenSSL", async (t)
       const warning = Promise.withResolvers<string>();
       const open = (): Client =>
         peer.client({ caFile, certificateFile: keyFile, keyFile, onWarning: warning.resolve });
-      if (outcome === "unusable" && !DAMAGED_AFTER_A_GOOD_CA.includes(name)) {
+      if (outcome === "unusable") {
         const message = cause === "is indented" ? /\.pem.*is indented/ : /cannot use .*\.pem/;
         assert.throws(open, { code: "invalid-request", message });
         return;
