@@ -17,5 +17,17 @@
       <artifactId>holdfast-chaos-zookeeper</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- ZooKeeper's TLS needs Netty, which it declares as optional. These are the versions that it was built with. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler</artifactId>
+      <version>4.1.138.Final</version>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <version>4.1.138.Final</version>
+      <classifier>linux-x86_64</classifier>
+    </dependency>
   </dependencies>
 </project>
