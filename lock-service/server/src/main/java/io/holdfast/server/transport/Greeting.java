@@ -1,5 +1,6 @@
 package io.holdfast.server.transport;
 
+import com.google.common.hash.Hashing;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;
@@ -10,8 +11,6 @@ import io.holdfast.raft.wire.WireWriter;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -137,13 +136,11 @@ record Greeting(
   }
 
   private static byte[] digest(String clusterId, byte[] greeting) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      digest.update(clusterId.getBytes(StandardCharsets.UTF_8));
-      digest.update(greeting, DIGEST_BYTES, greeting.length - DIGEST_BYTES);
-      return digest.digest();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    return Hashing.sha256()
+        .newHasher()
+        .putString(clusterId, StandardCharsets.UTF_8)
+        .putBytes(greeting, DIGEST_BYTES, greeting.length - DIGEST_BYTES)
+        .hash()
+        .asBytes();
   }
 }
