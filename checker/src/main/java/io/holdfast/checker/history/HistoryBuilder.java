@@ -1,6 +1,5 @@
 package io.holdfast.checker.history;
 
-import java.nio.charset.StandardCharsets;
 import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -185,16 +184,6 @@ public final class HistoryBuilder {
   /** A small number for a function's name, for {@link #invoke(long, int, int, ValueSlot, long)}. */
   public int functionId(String name) {
     return functions.id(name);
-  }
-
-  /** A small number for a function's name given as ASCII characters. */
-  public int functionId(byte[] ascii, int start, int length) {
-    return functions.id(new String(ascii, start, length, StandardCharsets.US_ASCII));
-  }
-
-  /** A small number for a key given as ASCII characters. */
-  public int keyId(byte[] ascii, int start, int length) {
-    return keys.id(new String(ascii, start, length, StandardCharsets.US_ASCII));
   }
 
   /** A small number for a key; the empty key stands for the only object of a history. */

@@ -48,12 +48,6 @@ public record PeriodRequest(
     }
   }
 
-  /** A request without a cron expression and without options. */
-  public PeriodRequest(
-      long atMillis, @Nullable PeriodCalendar calendar, long nextMillis, int maxAttempts) {
-    this(atMillis, calendar, nextMillis, maxAttempts, null, JobOptions.NONE);
-  }
-
   private static boolean isInRange(CronCalendar cron, long atMillis) {
     long period = cron.periodFor(atMillis);
     return period >= MILLIS_MIN && cron.next(period) <= MILLIS_MAX;

@@ -604,7 +604,7 @@ final class ReplyJson {
     return fields.optionalBoolean("repeated", false);
   }
 
-  /** Peers of the first release do not send it. */
+  /** A number that is omitted when it is 0. */
   private static long optional(JsonFields fields, String name) {
     return fields.optionalLong(name, 0, Long.MAX_VALUE, 0);
   }

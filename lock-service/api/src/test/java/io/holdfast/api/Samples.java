@@ -120,13 +120,15 @@ final class Samples {
           new Request.Forget("orders/42"),
           new Request.Resize("pools/db", 8, null),
           new Request.Resize("pools/db", 8, RequestId.of("r")),
-          acquireOf(new PeriodRequest(PERIOD, null, PERIOD + 1_000, 1)),
+          acquireOf(new PeriodRequest(PERIOD, null, PERIOD + 1_000, 1, null, JobOptions.NONE)),
           acquireOf(
               new PeriodRequest(
                   PERIOD,
                   new PeriodCalendar(86_400_000, 10_800_000, ZoneId.of("Europe/Berlin")),
                   0,
-                  0)),
+                  0,
+                  null,
+                  JobOptions.NONE)),
           new Request.Release(
               7, RequestId.of(3), 0, "jobs/report", "main", 7, 0, RunOutcome.GIVEN_BACK),
           new Request.ListJobs("jobs/", "jobs/a", 10, true),

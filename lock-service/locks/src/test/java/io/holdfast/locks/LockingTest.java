@@ -59,7 +59,7 @@ class LockingTest {
   void aRestoredBackupGrantsAboveAllTokensItCouldHaveMissed() {
     m.lock(x, "a");
     m.release(x, "a", 1);
-    m.apply(new Command.RaiseTokenFloor(Command.RaiseTokenFloor.AFTER_BACKUP));
+    m.apply(new Command.RaiseTokenFloor(1L << 32));
     long floor = 1 + (1L << 32);
     assertThat(m.lock(x, "a")).isEqualTo(Machine.granted("a", floor + 1, m.index));
     assertThat(m.lock(x, "new")).isEqualTo(Machine.granted("new", floor + 1, m.index));

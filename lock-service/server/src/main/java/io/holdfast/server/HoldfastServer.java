@@ -158,8 +158,7 @@ public final class HoldfastServer implements AutoCloseable {
       Optional<MetricsText> page =
           config.get(ConfigKeys.METRICS_ENABLED) ? Optional.of(metrics::text) : Optional.empty();
       Gateway gateway =
-          Gateway.openWithMetrics(
-              GatewaySettings.from(config, gatekeeper, ownsProcess), peer, page);
+          Gateway.open(GatewaySettings.from(config, gatekeeper, ownsProcess), peer, page);
       opened.complete(gateway);
       Runnable reopenAudit = ownsProcess ? () -> Logging.reopenAudit(AuditLog.LOGGER) : () -> {};
       Secrets secrets = new Secrets(config, principals, gateway, peer, reopenAudit);

@@ -33,10 +33,10 @@ class AuthorityTest {
           7,
           UnaryOperator.identity(),
           settings ->
-              settings
+              ServiceCluster.bounded(
+                      settings, new PeerServiceSettings.Bounds(100, 100, 100, 4, 100, 4, 4))
                   .withLimits(
                       Map.of(Limit.SESSIONS, 6L, Limit.WAITERS_PER_LOCK, 4L, Limit.LOCKS, 6L))
-                  .withBounds(new PeerServiceSettings.Bounds(100, 100, 100, 4, 100, 4, 4))
                   .withPeriods(PeriodSettings.byClock(() -> NOW))
                   .withAuthority(new NamedAdministrator(), 50));
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class FailoverTest {
   /** A call that waits for the pause between two offers is refused instead. */
   private static final PeerServiceSettings.Times NO_SECOND_OFFER =
-      new PeerServiceSettings.Times(1_200, 5_000, 100, 60_000, 100);
+      new PeerServiceSettings.Times(1_200, 5_000, 100, 60_000, 100, 25_000);
 
   private final ServiceCluster cluster = new ServiceCluster(1);
   private final ServicePeer leader = cluster.settledLeader();

@@ -72,8 +72,10 @@ class JobServiceTest {
     PeriodRequest period =
         switch (naming) {
           case "cron" -> on.cron(NIGHTLY);
-          case "every" -> new PeriodRequest(MONDAY, new PeriodCalendar(HOUR, 0, ZONE), 0, 0);
-          default -> new PeriodRequest(MONDAY, null, 0, 0);
+          case "every" ->
+              new PeriodRequest(
+                  MONDAY, new PeriodCalendar(HOUR, 0, ZONE), 0, 0, null, JobOptions.NONE);
+          default -> new PeriodRequest(MONDAY, null, 0, 0, null, JobOptions.NONE);
         };
     on.end(on.begin("job", period), 1);
     Reply.Granted retry = on.begin("job", period.with(JobOptions.NONE.withRetryDelay(5_000)));
@@ -99,7 +101,7 @@ class JobServiceTest {
   void anImmediateGrantCountsUnlessItsCallerOwesAConfirmation(
       boolean confirmsEveryStart, boolean confirms, boolean counts) {
     PeriodRequest atMostOnce =
-        new PeriodRequest(MONDAY, null, 0, 1)
+        new PeriodRequest(MONDAY, null, 0, 1, null, JobOptions.NONE)
             .with(new JobOptions(0, 0, "", true, confirmsEveryStart));
     Request acquire = on.acquire("job", atMostOnce);
     Reply.Granted grant = on.client.call(Reply.Granted.class, acquire);
@@ -121,7 +123,10 @@ class JobServiceTest {
     long midnight = MONDAY + 21 * HOUR;
     on.now = midnight - HOUR;
     Reply.Granted run =
-        on.begin("job", new PeriodRequest(on.now, new PeriodCalendar(DAY, 0, ZONE), 0, 0));
+        on.begin(
+            "job",
+            new PeriodRequest(
+                on.now, new PeriodCalendar(DAY, 0, ZONE), 0, 0, null, JobOptions.NONE));
     on.now = midnight + HOUR;
     assertThat(on.status().state()).isEqualTo(JobState.RUNNING);
     on.end(run, 0);
@@ -137,7 +142,7 @@ class JobServiceTest {
     on.end(
         on.begin(
             "job",
-            new PeriodRequest(MONDAY, null, MONDAY + 3 * DAY, 0)
+            new PeriodRequest(MONDAY, null, MONDAY + 3 * DAY, 0, null, JobOptions.NONE)
                 .with(JobOptions.NONE.withLateAfter(HOUR))),
         0);
     on.now = MONDAY + 3 * DAY + HOUR - 1;
@@ -219,8 +224,10 @@ class JobServiceTest {
 
   @Test
   void anOverdueRecordOfLevelEightHasMissedAPeriodOnlyByACalendar() {
-    PeriodRequest daily = new PeriodRequest(MONDAY, new PeriodCalendar(DAY, 3 * HOUR, ZONE), 0, 0);
-    PeriodRequest named = new PeriodRequest(MONDAY, null, MONDAY + DAY, 0);
+    PeriodRequest daily =
+        new PeriodRequest(
+            MONDAY, new PeriodCalendar(DAY, 3 * HOUR, ZONE), 0, 0, null, JobOptions.NONE);
+    PeriodRequest named = new PeriodRequest(MONDAY, null, MONDAY + DAY, 0, null, JobOptions.NONE);
     Map.of(daily, JobState.MISSED, named, JobState.LATE)
         .forEach(
             (period, state) -> {
@@ -235,11 +242,12 @@ class JobServiceTest {
   @Test
   void aFridayRunOfLevelEightMayLastUntilMonday() {
     long friday = MONDAY + 4 * DAY;
-    PeriodRequest weekend = new PeriodRequest(friday, null, friday + 3 * DAY, 0);
+    PeriodRequest weekend =
+        new PeriodRequest(friday, null, friday + 3 * DAY, 0, null, JobOptions.NONE);
     JobCluster old =
         afterLevelEight(
             friday,
-            new PeriodRequest(friday - DAY, null, friday, 0),
+            new PeriodRequest(friday - DAY, null, friday, 0, null, JobOptions.NONE),
             List.of(ServiceCluster.storedAcquire(3, "job", PeriodClaim.of(weekend))));
     old.now = friday + 2 * DAY;
     assertThat(old.status().state()).isEqualTo(JobState.RUNNING);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.CandidateWaiter;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.JobOptions;
 import io.holdfast.api.LockOrder;
 import io.holdfast.api.LockRow;
 import io.holdfast.api.PeriodRequest;
@@ -104,7 +105,8 @@ class OperatorQuestionsTest {
 
   @Test
   void aLeaderOrAPeriodIsNotContendedButTheNextPlainHoldOfItsLockIs() {
-    PeriodRequest period = new PeriodRequest(PeriodRequest.MILLIS_MIN, null, 0, 0);
+    PeriodRequest period =
+        new PeriodRequest(PeriodRequest.MILLIS_MIN, null, 0, 0, null, JobOptions.NONE);
     for (String lock : List.of("election", "job")) {
       long holder = client.openSession(lock + 1, 60_000);
       long next = client.openSession(lock + 2, 60_000);

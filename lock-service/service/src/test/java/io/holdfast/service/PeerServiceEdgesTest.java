@@ -142,7 +142,8 @@ class PeerServiceEdgesTest {
     PeerServiceSettings.Bounds bounds =
         new PeerServiceSettings.Bounds(100, 100, 100, 1, 100, 10, 5);
     ServiceCluster cluster =
-        new ServiceCluster(33, UnaryOperator.identity(), settings -> settings.withBounds(bounds));
+        new ServiceCluster(
+            33, UnaryOperator.identity(), settings -> ServiceCluster.bounded(settings, bounds));
     ServicePeer peer = cluster.follower();
     ServiceCluster.Client holder = cluster.client(cluster.leader());
     ServiceCluster.Client attached = cluster.client(peer);

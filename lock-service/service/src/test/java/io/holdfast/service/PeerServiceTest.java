@@ -595,7 +595,8 @@ class PeerServiceTest {
             19,
             UnaryOperator.identity(),
             settings ->
-                settings.withBounds(new PeerServiceSettings.Bounds(10, 5, 8, 10, 10, 10, 5)));
+                ServiceCluster.bounded(
+                    settings, new PeerServiceSettings.Bounds(10, 5, 8, 10, 10, 10, 5)));
     ServiceCluster.Client client = cluster.client(cluster.follower());
     long session = client.openSession("a", 60_000);
     for (int i = 1; i <= 40; i++) {

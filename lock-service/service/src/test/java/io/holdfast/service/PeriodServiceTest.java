@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Holder;
+import io.holdfast.api.JobOptions;
 import io.holdfast.api.JobRow;
 import io.holdfast.api.JobState;
 import io.holdfast.api.PeriodRequest;
@@ -65,7 +66,7 @@ class PeriodServiceTest {
         null,
         false,
         List.of(),
-        new PeriodRequest(period, null, period + DAY, 0));
+        new PeriodRequest(period, null, period + DAY, 0, null, JobOptions.NONE));
   }
 
   private void succeed(Reply.Granted granted) {
@@ -143,7 +144,7 @@ class PeriodServiceTest {
         null,
         false,
         List.of(),
-        new PeriodRequest(period, null, period + DAY, 0));
+        new PeriodRequest(period, null, period + DAY, 0, null, JobOptions.NONE));
   }
 
   @Test

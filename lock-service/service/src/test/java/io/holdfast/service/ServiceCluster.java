@@ -71,6 +71,22 @@ public final class ServiceCluster {
     peers.values().forEach(ServicePeer::start);
   }
 
+  static PeerServiceSettings bounded(
+      PeerServiceSettings settings, PeerServiceSettings.Bounds bounds) {
+    return new PeerServiceSettings(
+        settings.times(),
+        settings.batching(),
+        bounds,
+        settings.window(),
+        settings.told(),
+        settings.limits(),
+        settings.authority(),
+        settings.sharePercent(),
+        settings.traces(),
+        settings.periods(),
+        settings.failsFast());
+  }
+
   private static Member member(int id) {
     return new Member(new PeerId(id), "host-" + id + ":7800", "host-" + id + ":7070");
   }

@@ -44,11 +44,8 @@ public final class Minimizer {
    *
    * @param failed the outcome of the failing run
    * @param runsMax how many runs may be tried, 1 or more
+   * @param runner runs the failing seed with other options
    */
-  public static Minimal minimize(SimOutcome failed, int runsMax) {
-    return minimize(failed, runsMax, options -> SimRun.run(failed.seed(), options));
-  }
-
   static Minimal minimize(SimOutcome failed, int runsMax, Function<SimOptions, SimOutcome> runner) {
     Violation violation = failed.violation();
     if (violation == null) {

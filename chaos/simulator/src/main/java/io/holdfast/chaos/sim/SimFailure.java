@@ -34,11 +34,6 @@ public record SimFailure(
     SimOutcome minimal) {
   private static final int RUNS_MAX = 300;
 
-  /** Minimises a failure and describes it. */
-  public static SimFailure of(SimOutcome failed, boolean minimise) {
-    return of(SimAttack.SIMULATION, failed, minimise);
-  }
-
   /** Minimises a failure of this attack and describes it. */
   public static SimFailure of(SimAttack attack, SimOutcome failed, boolean minimise) {
     Minimizer.Minimal minimal =

@@ -632,9 +632,6 @@ public sealed interface Command {
    * @param by 1 to 2^48
    */
   record RaiseTokenFloor(long by) implements Command {
-    /** What restoring a backup raises the floor by. */
-    public static final long AFTER_BACKUP = 1L << 32;
-
     public static final long BY_MAX = 1L << 48;
 
     public RaiseTokenFloor {

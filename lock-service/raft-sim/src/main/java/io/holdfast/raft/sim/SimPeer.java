@@ -1,9 +1,7 @@
 package io.holdfast.raft.sim;
 
 import io.holdfast.raft.Configuration;
-import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
-import io.holdfast.raft.HardState;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
@@ -19,7 +17,6 @@ import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.raft.spi.StateMachine;
 import io.holdfast.raft.spi.StorageException;
 import io.holdfast.raft.spi.Transport;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -333,15 +330,6 @@ public abstract class SimPeer {
   public final void restoreBackup(
       SnapshotDescriptor snapshot, byte[] state, LogStorage.Batch first) {
     parts.disk().prepare(snapshot, state, first);
-  }
-
-  /**
-   * Leaves on an empty disk what the program before feature level 1 wrote when it founded a
-   * cluster: no identities, and a first term that had a leader.
-   */
-  public final void foundByFormerProgram() {
-    List<Entry> log = List.of(Entry.noOp(new EntryId(1, 1)));
-    parts.disk().prepare(new LogStorage.Batch(1, new HardState(1, null), null, 0, log));
   }
 
   /** Whether a bit of its disk was changed: it may refuse its data at any time. */

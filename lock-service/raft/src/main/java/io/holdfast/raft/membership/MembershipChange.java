@@ -159,7 +159,6 @@ public record MembershipChange(List<Step> steps) {
     private void add(Member member) {
       PeerId id = member.id();
       if (retired.contains(id)) {
-        // Up to preview 7, 'holdfast pod' recognises this refusal by its text.
         throw new IllegalArgumentException(
             id + " was removed before; start the peer with a fresh identity and an empty store");
       }

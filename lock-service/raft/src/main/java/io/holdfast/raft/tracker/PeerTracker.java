@@ -194,11 +194,6 @@ public final class PeerTracker {
     }
   }
 
-  /** The same for an append that leaves as the peer is heard. */
-  public void sentEntries(long lastIndex, long payloadBytes) {
-    sentEntries(lastIndex, payloadBytes, lastHeardNanos);
-  }
-
   /**
    * The peer holds the leader's log up to {@code index}.
    *
@@ -225,11 +220,6 @@ public final class PeerTracker {
       }
     }
     return advanced;
-  }
-
-  /** The same for the answer to the latest append. */
-  public boolean matched(long index, long logHeadIndex) {
-    return matched(nextIndex - 1, index, logHeadIndex);
   }
 
   /**

@@ -16,7 +16,7 @@ class PeerTrackerTest {
 
   @BeforeEach
   void entriesAreReadForThePlaceAfterTheMatch() {
-    tracker.matched(60, 60);
+    tracker.matched(tracker.nextIndex() - 1, 60, 60);
     tracker.fetching(TICKET);
     assertThat(tracker.maySendEntries()).isFalse();
   }
@@ -31,14 +31,14 @@ class PeerTrackerTest {
 
   @Test
   void aMatchFurtherOnMakesEntriesThatAreBeingReadOfNoUse() {
-    tracker.matched(100, 60);
+    tracker.matched(tracker.nextIndex() - 1, 100, 60);
     assertThat(tracker.nextIndex()).isEqualTo(101);
     assertThat(tracker.fetchTicket()).isZero();
   }
 
   @Test
   void anAnswerThatTellsNothingNewLeavesTheReadingAlone() {
-    tracker.matched(60, 60);
+    tracker.matched(tracker.nextIndex() - 1, 60, 60);
     tracker.snapshotInstalled(50);
     assertThat(tracker.nextIndex()).isEqualTo(61);
     assertThat(tracker.fetchTicket()).isEqualTo(TICKET);
@@ -49,7 +49,7 @@ class PeerTrackerTest {
     long stallNanos = 300_000_000_000L;
     tracker.sentEntries(61, 10, 0);
     tracker.heard(stallNanos);
-    tracker.matched(61, 60);
+    tracker.matched(tracker.nextIndex() - 1, 61, 60);
     tracker.sentEntries(62, 10, stallNanos);
     tracker.heartbeatAnswered(true);
 
@@ -72,7 +72,7 @@ class PeerTrackerTest {
 
   @Test
   void aBurstOfHeartbeatAnswersAsksOnceForALostWindow() {
-    distant.matched(60, 60);
+    distant.matched(distant.nextIndex() - 1, 60, 60);
     for (int index = 61; index <= 64; index++) {
       distant.sentEntries(index, 10, 0);
     }
@@ -111,11 +111,11 @@ class PeerTrackerTest {
   void whatAnInstalledSnapshotCoversIsNotUnderWayAnyMore() {
     tracker.fetchEnded();
     for (int index = 61; index <= 64; index++) {
-      tracker.sentEntries(index, 10);
+      tracker.sentEntries(index, 10, tracker.lastHeardNanos());
     }
     assertThat(tracker.maySendEntries()).as("the window is full").isFalse();
     tracker.snapshotInstalled(64);
-    tracker.matched(64, 60);
+    tracker.matched(tracker.nextIndex() - 1, 64, 60);
     assertThat(tracker.inflightMessages()).isZero();
     assertThat(tracker.inflightBytes()).isZero();
     assertThat(tracker.maySendEntries()).isTrue();

@@ -31,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,13 +71,6 @@ public final class Gateway implements AutoCloseable {
    * @param metricsPage the text of /metrics; empty where metrics are switched off
    */
   public static Gateway open(
-      GatewaySettings settings, PeerPort peer, Optional<Supplier<String>> metricsPage)
-      throws GatewayException {
-    return openWithMetrics(settings, peer, metricsPage.map(page -> mayRead -> page.get()));
-  }
-
-  /** As {@link #open}, with metrics that depend on the scraper's permissions. */
-  public static Gateway openWithMetrics(
       GatewaySettings settings, PeerPort peer, Optional<MetricsText> metricsPage)
       throws GatewayException {
     OpenConnections connections = new OpenConnections(settings.bounds());

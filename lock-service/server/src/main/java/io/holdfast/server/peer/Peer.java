@@ -116,19 +116,11 @@ public final class Peer implements PeerPort, AutoCloseable {
   /**
    * Recovers what is stored, and starts to take part. Blocks while it recovers.
    *
+   * @param visits decides when a thread that brings work runs the peer's loop
    * @param onFailure told if the loop fails, on the loop's thread, which must not close the peer
    *     itself
    * @throws StorageException if the data directory is in use, damaged or foreign; nothing was
    *     changed
-   */
-  public static Peer start(PeerSettings settings, Consumer<Throwable> onFailure) {
-    return start(settings, NodeRunner.Visits.AT_ONCE, onFailure);
-  }
-
-  /**
-   * As {@link #start(PeerSettings, Consumer)}.
-   *
-   * @param visits decides when a thread that brings work runs the peer's loop
    */
   public static Peer start(
       PeerSettings settings, NodeRunner.Visits visits, Consumer<Throwable> onFailure) {

@@ -21,11 +21,6 @@ public final class CertificateExpiry {
 
   private CertificateExpiry() {}
 
-  /** The earliest expiry in the chains of the store's keys. */
-  public static long of(KeyStore store) throws KeyStoreException {
-    return of(store, new TrustManager[0]);
-  }
-
   /** As {@link #of(Collection, TrustManager[])}, for the chains of the store's keys. */
   public static long of(KeyStore store, TrustManager[] trusted) throws KeyStoreException {
     List<Certificate> certificates = new ArrayList<>();
@@ -70,7 +65,7 @@ public final class CertificateExpiry {
   }
 
   /** The earliest expiry of these certificates. */
-  public static long of(Collection<Certificate> certificates) {
+  private static long of(Collection<Certificate> certificates) {
     return certificates.stream()
         .filter(X509Certificate.class::isInstance)
         .mapToLong(each -> ((X509Certificate) each).getNotAfter().toInstant().getEpochSecond())

@@ -70,10 +70,6 @@ public final class JGroupsTransport implements Transport {
       JChannel channel,
       @Nullable PeerCertificates certificates) {}
 
-  public JGroupsTransport(TransportSettings settings) {
-    this(settings, Timing.DEFAULT);
-  }
-
   /** A transport whose deadlines follow from this timing. */
   public JGroupsTransport(TransportSettings settings, Timing timing) {
     this.timing = new LinkTiming(timing);

@@ -26,12 +26,6 @@ public record PeerTls(
     subjects = Map.copyOf(subjects);
   }
 
-  /** For a peer that trusts itself. */
-  public PeerTls(
-      Path keyStore, Path trustStore, String password, Map<PeerId, X500Principal> subjects) {
-    this(keyStore, trustStore, password, subjects, true);
-  }
-
   /** Leaves the password out. */
   @Override
   public String toString() {

@@ -15,10 +15,6 @@ public final class SwitchableLinkFilter implements LinkFilter {
     cutOutbound = Set.copyOf(outbound);
   }
 
-  public void heal() {
-    cut(Set.of(), Set.of());
-  }
-
   @Override
   public boolean dropsFrom(PeerId sender) {
     return cutInbound.contains(sender);

@@ -27,7 +27,7 @@ public final class GatewayHarness implements AutoCloseable {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   public GatewayHarness(GatewaySettings settings) throws GatewayException {
-    gateway = Gateway.open(settings, peer, Optional.of(() -> "# metrics\n"));
+    gateway = Gateway.open(settings, peer, Optional.of(mayRead -> "# metrics\n"));
   }
 
   public static GatewayHarness open() throws GatewayException {

@@ -19,6 +19,7 @@ import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.driver.NodeRunner;
 import io.holdfast.raft.driver.RaftNodeSettings;
 import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.raft.spi.StorageException;
@@ -186,22 +187,23 @@ class PeerTest {
         .until(() -> peers.stream().allMatch(peer -> peer.rolloutObstacle().isEmpty()));
     peers.remove(2).close();
     peers.remove(1).close();
-    Peer restarted = Peer.start(settings(members.get(1)), failures::add);
+    Peer restarted = Peer.start(settings(members.get(1)), NodeRunner.Visits.AT_ONCE, failures::add);
     peers.add(restarted);
     await("the dead peer is not waited for").until(() -> restarted.rolloutObstacle().isEmpty());
   }
 
   @Test
   void aDataDirectoryInUseIsRefused() {
-    peers.add(Peer.start(settings(members.get(0)), failures::add));
+    peers.add(Peer.start(settings(members.get(0)), NodeRunner.Visits.AT_ONCE, failures::add));
 
-    assertThatThrownBy(() -> Peer.start(settings(members.get(0)), failures::add))
+    assertThatThrownBy(
+            () -> Peer.start(settings(members.get(0)), NodeRunner.Visits.AT_ONCE, failures::add))
         .isInstanceOf(StorageException.class);
   }
 
   @Test
   void aPeerAloneRefusesWithinItsHoldTime() throws InterruptedException {
-    Peer peer = Peer.start(settings(members.get(0)), failures::add);
+    Peer peer = Peer.start(settings(members.get(0)), NodeRunner.Visits.AT_ONCE, failures::add);
     peers.add(peer);
     Client client = new Client(peer);
     client.send(new Request.OpenSession("n", 10_000, "test"));
@@ -245,7 +247,7 @@ class PeerTest {
 
   private void startAll() {
     for (Member member : members) {
-      peers.add(Peer.start(settings(member), failures::add));
+      peers.add(Peer.start(settings(member), NodeRunner.Visits.AT_ONCE, failures::add));
     }
   }
 

@@ -263,7 +263,7 @@ class JGroupsTransportTest {
       two.ping(one.id, 4);
       assertThat(TestPeer.number(one.next().message())).isEqualTo(4);
 
-      filter.heal();
+      filter.cut(Set.of(), Set.of());
       one.ping(two.id, 5);
       assertThat(TestPeer.number(two.next().message())).isEqualTo(5);
     }

@@ -98,7 +98,8 @@ class KeyTrialTest {
 
   private TestPeer start(int id, String key) throws Exception {
     trust(id, "former", "other");
-    PeerTls tls = new PeerTls(useKey(id, key), folder.resolve("trust-" + id), PASSWORD, Map.of());
+    PeerTls tls =
+        new PeerTls(useKey(id, key), folder.resolve("trust-" + id), PASSWORD, Map.of(), true);
     return TestPeer.start(id, 0, settings -> settings.withTls(tls));
   }
 

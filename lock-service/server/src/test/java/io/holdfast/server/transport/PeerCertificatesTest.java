@@ -153,7 +153,7 @@ class PeerCertificatesTest {
     trust("stranger");
     Path keys = folder.resolve("key.p12");
     Path trust = folder.resolve("trust.p12");
-    PeerCertificates old = new PeerCertificates(new PeerTls(keys, trust, PASSWORD, Map.of()));
+    PeerCertificates old = new PeerCertificates(new PeerTls(keys, trust, PASSWORD, Map.of(), true));
     Files.copy(trust, keys, StandardCopyOption.REPLACE_EXISTING);
 
     assertThatThrownBy(() -> old.reload(SELF)).hasMessageContaining("no private key");

@@ -6,6 +6,7 @@ import com.google.common.net.HostAndPort;
 import io.holdfast.api.Limits;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.core.Timing;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.Message.ApplicationMessage;
 import io.holdfast.raft.message.Sender;
@@ -41,7 +42,7 @@ final class TestPeer implements Transport.Listener, AutoCloseable {
 
   private TestPeer(TransportSettings settings) {
     id = settings.identity().peer();
-    transport = new JGroupsTransport(settings);
+    transport = new JGroupsTransport(settings, Timing.DEFAULT);
     transport.start(this);
   }
 

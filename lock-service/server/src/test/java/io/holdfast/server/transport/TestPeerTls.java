@@ -45,6 +45,6 @@ public final class TestPeerTls {
     Map<PeerId, X500Principal> named = new HashMap<>();
     subjects.forEach((peer, subject) -> named.put(peer, new X500Principal(subject)));
     return new PeerTls(
-        directory.resolve(owner + ".p12"), directory.resolve("trust.p12"), PASSWORD, named);
+        directory.resolve(owner + ".p12"), directory.resolve("trust.p12"), PASSWORD, named, true);
   }
 }

@@ -80,7 +80,8 @@ class TlsTransportTest {
   void theExpiryOfATrustedCaIsReportedIfItComesFirst() throws Exception {
     Path trust = certificates.resolve("ending-trust.p12");
     Identity.create(certificates, "ending", 5).writeTrustStore(trust);
-    PeerTls tls = new PeerTls(certificates.resolve("peer.p12"), trust, Identity.PASSWORD, Map.of());
+    PeerTls tls =
+        new PeerTls(certificates.resolve("peer.p12"), trust, Identity.PASSWORD, Map.of(), true);
     assertThat(Instant.ofEpochSecond(new PeerCertificates(tls).expirySeconds()))
         .isBetween(Instant.now().plus(Duration.ofDays(4)), Instant.now().plus(Duration.ofDays(6)));
   }
@@ -174,7 +175,8 @@ class TlsTransportTest {
                     certificates.resolve("absent.p12"),
                     certificates.resolve("trust.p12"),
                     "s3cret",
-                    Map.of()));
+                    Map.of(),
+                    true));
     assertThatThrownBy(() -> TestPeer.start(1, 0, missing))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("absent.p12")

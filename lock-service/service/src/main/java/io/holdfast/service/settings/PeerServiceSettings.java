@@ -73,7 +73,8 @@ public record PeerServiceSettings(
     private static final long OVERTAKE_PAUSE_MILLIS = 25_000;
 
     /** For election timeouts from [300, 600) ms. */
-    public static final Times DEFAULT = new Times(1_200, 5_000, 100, 10, 100);
+    public static final Times DEFAULT =
+        new Times(1_200, 5_000, 100, 10, 100, OVERTAKE_PAUSE_MILLIS);
 
     public Times {
       Check.requirePositive(holdMillis, "holdMillis");
@@ -87,22 +88,6 @@ public record PeerServiceSettings(
       }
     }
 
-    /** With the default pause. */
-    public Times(
-        long holdMillis,
-        long answerMillis,
-        long handOverMillis,
-        long retryMillis,
-        long attendedStepMillis) {
-      this(
-          holdMillis,
-          answerMillis,
-          handOverMillis,
-          retryMillis,
-          attendedStepMillis,
-          OVERTAKE_PAUSE_MILLIS);
-    }
-
     /** Times that suit a cluster with this upper bound of election timeouts. */
     public static Times forElectionTimeout(long electionTimeoutMaxMillis) {
       return new Times(
@@ -110,7 +95,8 @@ public record PeerServiceSettings(
           Math.max(DEFAULT.answerMillis, 4 * electionTimeoutMaxMillis),
           Math.max(DEFAULT.handOverMillis, electionTimeoutMaxMillis / 6),
           DEFAULT.retryMillis,
-          DEFAULT.attendedStepMillis);
+          DEFAULT.attendedStepMillis,
+          DEFAULT.overtakePauseMillis);
     }
 
     /** The same for a loop that runs less often than every 50 ms. */
@@ -248,21 +234,6 @@ public record PeerServiceSettings(
         times,
         value,
         bounds,
-        window,
-        told,
-        limits,
-        authority,
-        sharePercent,
-        traces,
-        periods,
-        failsFast);
-  }
-
-  public PeerServiceSettings withBounds(Bounds value) {
-    return new PeerServiceSettings(
-        times,
-        batching,
-        value,
         window,
         told,
         limits,

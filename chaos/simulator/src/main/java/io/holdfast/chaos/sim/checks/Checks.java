@@ -61,7 +61,7 @@ public final class Checks {
     history = new HistoryRecorder(world, recorded, plan.hasExactClocks(), !cluster.isForgetful());
     observers = new Observers(world, cluster, plan, calm);
 
-    ends = new TimedEnds(world, ledger, clocks, cluster.sizes());
+    ends = new TimedEnds(world, clocks, cluster.sizes());
     leases = new LeaseCheck(world, ledger, clocks, sessions);
     shares = new ShareCheck(world, cluster, cluster.tenancy(), ledger);
     cache = new CacheCheck(world, ledger, clocks, sessions, calm);

@@ -48,7 +48,6 @@ public final class TimedEnds implements Ledger.Listener {
   private static final long SLACK_NANOS = 3_000 * MILLI;
 
   private final SimWorld world;
-  private final Ledger ledger;
   private final ClockBounds clocks;
   private final Batch.Sizes sizes;
   private final Map<Stake, Timer> timers = new LinkedHashMap<>();
@@ -97,9 +96,8 @@ public final class TimedEnds implements Ledger.Listener {
     }
   }
 
-  TimedEnds(SimWorld world, Ledger ledger, ClockBounds clocks, Batch.Sizes sizes) {
+  TimedEnds(SimWorld world, ClockBounds clocks, Batch.Sizes sizes) {
     this.world = world;
-    this.ledger = ledger;
     this.clocks = clocks;
     this.sizes = sizes;
   }

@@ -9,7 +9,6 @@ import io.holdfast.chaos.sim.checks.PeriodCheck;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
-import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.WallClocks;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.JobCaller;
@@ -63,7 +62,6 @@ public final class Clients {
   private final ScheduleFilter kept;
   private final ClientNetwork network;
   private final Checks checks;
-  private final Ledger ledger;
   private final HistoryRecorder history;
   private final List<String> endpoints;
   private final List<Place> places = new ArrayList<>();
@@ -101,7 +99,6 @@ public final class Clients {
     this.kept = kept;
     this.network = cluster.clientNetwork();
     this.checks = checks;
-    this.ledger = cluster.ledger();
     this.history = checks.history();
     this.observers = checks.observers();
     this.endpoints = cluster.endpoints();

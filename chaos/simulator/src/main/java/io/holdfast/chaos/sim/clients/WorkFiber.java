@@ -23,7 +23,6 @@ final class WorkFiber extends Fiber {
 
   private static final Duration FOR_EVER = ChronoUnit.FOREVER.getDuration();
 
-  private final Clients clients;
   private final SimWorld world;
   private final ClientHost host;
   private final Checks checks;
@@ -32,7 +31,6 @@ final class WorkFiber extends Fiber {
 
   WorkFiber(Clients clients, ClientHost host, int number) {
     super(clients, host, number);
-    this.clients = clients;
     this.world = clients.world();
     this.host = host;
     this.checks = clients.checks();

@@ -161,10 +161,6 @@ public final class ClientHost implements ClientRuntime, Connector {
     return settings.windows();
   }
 
-  PeerClock clock() {
-    return settings.clock();
-  }
-
   /** Another cluster has the addresses from now on. */
   public void meet(ClientNetwork next) {
     network = next;

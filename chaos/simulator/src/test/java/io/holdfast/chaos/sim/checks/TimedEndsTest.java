@@ -59,7 +59,7 @@ class TimedEndsTest {
 
   private void run(Kind kind, Sizes expected) {
     ClockBounds clocks = new ClockBounds(scenario.world, scenario.plan);
-    TimedEnds check = new TimedEnds(scenario.world, cluster.ledger(), clocks, expected);
+    TimedEnds check = new TimedEnds(scenario.world, clocks, expected);
     cluster.ledger().listen(check);
     ServicePeer leader = scenario.start();
     for (ServicePeer peer : cluster.peers()) {
