@@ -45,6 +45,9 @@ public final class Loop {
   /** Once the loop has ended, no pair that is due after this begins. */
   private volatile long endNanos;
 
+  /** What ended a blocking caller before its time, if anything did. */
+  private volatile @Nullable Error crash;
+
   /** A caller of a blocking API. */
   public interface Caller {
     /** Makes one pair. Its due time has passed, by far if the system kept the caller waiting. */
@@ -108,12 +111,14 @@ public final class Loop {
           caller.pair(due);
         } catch (InterruptedException e) {
           throw e;
-        } catch (Exception | Error failure) {
+        } catch (Exception failure) {
           count(failure);
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } catch (Error e) {
+      crash = e;
     } finally {
       leave();
     }
@@ -184,10 +189,18 @@ public final class Loop {
     }
   }
 
-  /** Ends the loop and waits for its callers. Returns how many are still busy. */
+  /**
+   * Ends the loop and waits for its callers. Returns how many are still busy.
+   *
+   * @throws IllegalStateException if a blocking caller threw an {@link Error}
+   */
   public int awaitEnd(Duration timeout) throws InterruptedException {
     end();
-    return idle.await(timeout.toNanos(), NANOSECONDS) ? 0 : busy.get();
+    boolean isIdle = idle.await(timeout.toNanos(), NANOSECONDS);
+    if (crash != null) {
+      throw new IllegalStateException("a client crashed: " + crash, crash);
+    }
+    return isIdle ? 0 : busy.get();
   }
 
   /** The number of pairs that have failed. */

@@ -46,7 +46,7 @@ final class Ageing {
       // Always the same names: as much work for the JIT, but no age.
       turns.ask(UNAGED, it -> WatchedCluster.useNames(it.system(), 0, 1));
     }
-    BOTH.forEach(turns::warmUntilLevel);
+    BOTH.forEach(cluster -> turns.warmUntilLevel(cluster, /* allowsErrors= */ false));
     Map<Contender, WatchedCluster> watches = new HashMap<>();
     for (Contender cluster : BOTH) {
       turns
@@ -55,7 +55,7 @@ final class Ageing {
     }
     for (int round = 1; round <= rounds; round++) {
       age(BATCHES_PER_ROUND);
-      BOTH.forEach(cluster -> turns.load(cluster, LOAD));
+      BOTH.forEach(cluster -> turns.loadWhole(cluster, LOAD));
     }
     for (Contender cluster : BOTH.stream().filter(watches::containsKey).toList()) {
       WatchedCluster watch = watches.get(cluster);

@@ -2,6 +2,7 @@ package io.holdfast.bench.compare;
 
 import io.holdfast.bench.worker.Setup;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -148,6 +149,11 @@ final class PlanOptions {
     chosen.stream()
         .filter(part -> !full || part != Part.ZONES)
         .forEach(part -> systems.requireOneFor(part, check));
+    if (systems.hasBaseline()
+        && !Collections.disjoint(chosen, List.of(Part.AGEING, Part.SCALE, Part.LINKS))) {
+      throw check.refusal(
+          "ageing, scale and links measure no --baseline; run them in its checkout");
+    }
     // Without --full, --parts or --baseline, an optional part runs only if its option is given.
     boolean runsOptional = full || parts != null || systems.hasBaseline();
     List<Load> pairs = check.parsed(columns, Load.Pairs::parse, "--columns");

@@ -74,7 +74,7 @@ final class Turns implements AutoCloseable {
     for (Contender contender : contenders) {
       if (!workers.containsKey(contender)) {
         startUnder(contender, Load.WARM_UP.get(0));
-        warmUntilLevel(contender);
+        warmUntilLevel(contender, /* allowsErrors= */ true);
       }
     }
   }
@@ -106,16 +106,21 @@ final class Turns implements AutoCloseable {
     }
   }
 
-  void warmUntilLevel(Contender contender) {
-    attempt(contender, worker -> warmUntilLevel(contender, worker));
+  void warmUntilLevel(Contender contender, boolean allowsErrors) {
+    attempt(contender, worker -> warmUntilLevel(contender, worker, allowsErrors));
   }
 
-  private void warmUntilLevel(Contender contender, WorkerProcess worker) throws IOException {
+  private void warmUntilLevel(Contender contender, WorkerProcess worker, boolean allowsErrors)
+      throws IOException {
     WarmUp warmUp = new WarmUp();
     while (warmUp.seconds() < timing.firstWarmUpSeconds() * Load.WARM_UP.size()
         || (warmUp.isRising() && warmUp.seconds() < timing.firstWarmUpSecondsMax())) {
       for (Load load : Load.WARM_UP) {
-        warmUp.add(load, warm(worker, load, 0, WarmUp.SLICE_SECONDS).perSecond());
+        Measured slice = warm(worker, load, 0, WarmUp.SLICE_SECONDS);
+        if (slice.errors() > 0 && !allowsErrors) {
+          throw new IOException("a call failed during the warm-up: " + slice.firstError());
+        }
+        warmUp.add(load, slice.perSecond());
       }
     }
     results.warmUp(contender.id(), warmUp);
@@ -158,6 +163,14 @@ final class Turns implements AutoCloseable {
   /** Measures one more round of a load. */
   void load(Contender contender, Load load) {
     attempt(contender, worker -> add(contender, load, round(worker, load)));
+  }
+
+  /** Measures one more round of a load, of which no second is replaced. */
+  void loadWhole(Contender contender, Load load) {
+    attempt(
+        contender,
+        worker ->
+            add(contender, load, worker.load(load, timing.warmUpSeconds(), timing.seconds(), 0)));
   }
 
   /** Measures one more round of a load in a network, and the floor of that round. */

@@ -8,6 +8,7 @@ import io.holdfast.bench.worker.LockLoad;
 import io.holdfast.cli.cluster.Poll;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalDouble;
 import java.util.concurrent.Callable;
 
@@ -77,10 +78,11 @@ record Cluster(Holdfast system) {
   /**
    * Times the expiry of silent sessions that are all due at once, beside the load of one client.
    */
-  Figure expiry(int sessions) throws Exception {
+  List<Figure> expiry(int sessions) throws Exception {
     int leader = leader();
     try (LockLoad load = new LockLoad(system, 1, 1, "probe/", false)) {
       load.measure(0, 1, 0); // The load has its session afterwards.
+      long term = system.term();
       long all = system.metric(leader, SESSIONS);
       if (all <= sessions) {
         throw new IOException(
@@ -93,7 +95,10 @@ record Cluster(Holdfast system) {
           "all sessions have expired",
           pause,
           () -> metric(leader, SESSIONS).orElse((double) all) <= all - sessions);
-      return Figure.of("expiry of all sessions at once, ms", millisSince(began));
+      return List.of(
+          Figure.of("expiry of all sessions at once, ms", millisSince(began)),
+          Figure.of(
+              "elections meanwhile, or while they were silent", (double) (system.term() - term)));
     }
   }
 

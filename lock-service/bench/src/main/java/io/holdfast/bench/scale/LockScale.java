@@ -54,7 +54,7 @@ public final class LockScale {
     powerCut();
     figures.add(cluster.longestPause());
     // After the change of leader all sessions are due at once, and with them every lock is freed.
-    figures.add(cluster.expiry(held.sessions()));
+    figures.addAll(cluster.expiry(held.sessions()));
     return figures;
   }
 

@@ -50,7 +50,7 @@ public final class SessionScale {
     system.kill(killed);
     cluster.leader();
     system.launch(killed);
-    figures.add(cluster.expiry(sessions));
+    figures.addAll(cluster.expiry(sessions));
     return figures;
   }
 

@@ -104,8 +104,9 @@ public final class LockLoad implements AutoCloseable {
       loop.awaitEnd(END_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } finally {
+      threads.shutdownNow();
+      clients.close();
     }
-    threads.shutdownNow();
-    clients.close();
   }
 }

@@ -124,6 +124,8 @@ class PlanTest {
 
   @Test
   void wrongLinksAndScalesAreRefusedByName() {
+    assertThatThrownBy(() -> plan("--parts", "ageing", "--baseline", "other"))
+        .hasMessageContaining("measure no --baseline");
     assertThatThrownBy(() -> plan("--link-kilobits", "0"))
         .hasMessageContaining("--link-kilobits must be 1");
     assertThatThrownBy(() -> plan("--scale-locks", "-1"))

@@ -1,6 +1,7 @@
 package io.holdfast.bench.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,6 +62,19 @@ class ArrivalLoadTest {
       assertThat(restart.failedReleases()).isZero();
       assertThat(restart.firstError()).contains("no leader");
       assertThat(OrdersTest.piped(restart)).isEqualTo(restart);
+    }
+  }
+
+  @Test
+  void anErrorOfAClientFailsTheMeasurement() throws Exception {
+    try (ArrivalLoad load = new ArrivalLoad(system, 1, "lock/")) {
+      system.onAcquire =
+          lock -> {
+            system.grants.release();
+            throw new NoClassDefFoundError("Missing");
+          };
+      assertThatThrownBy(() -> load.measure(500, system.grants::acquire))
+          .hasRootCauseInstanceOf(NoClassDefFoundError.class);
     }
   }
 
