@@ -34,6 +34,12 @@ class LinksSeedsTest {
     assertThat(SimAttack.LINKS.run(647, SimOptions.DRAWN).violation()).isNull();
   }
 
+  /** The leader's uplink is narrower than its writes, and two campaigns against it fail. */
+  @Test
+  void aLeaderThatWasDeposedForAStallLetsOthersCampaignFirst() {
+    assertThat(SimAttack.LINKS.run(155_040_564, SimOptions.DRAWN).violation()).isNull();
+  }
+
   @Test
   @Tag("nightly")
   void noSeedFindsAnything() {

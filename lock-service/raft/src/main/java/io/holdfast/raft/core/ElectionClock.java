@@ -43,6 +43,14 @@ final class ElectionClock {
     deadlineNanos = nowNanos + timing.electionTimeoutMinNanos() + random.nextLong(spread);
   }
 
+  /**
+   * A leader that was deposed for a stall has the longest log, so it would win again if the first
+   * campaign failed. It waits until every other peer's timeout has passed.
+   */
+  void letOthersGoFirst() {
+    deadlineNanos += timing.electionTimeoutMaxNanos();
+  }
+
   void leaderContact(long nowNanos) {
     leaderHeard = true;
     leaderHeardNanos = nowNanos;

@@ -22,6 +22,8 @@ final class Roles implements Transitions {
 
   @Override
   public void becomeFollower(long term, @Nullable PeerId newLeader) {
+    boolean isDeposedForStall =
+        leading != null && term > state.currentTerm() && state.stall.exceedsUsualLimit();
     if (term > state.currentTerm() || newLeader != null) {
       election = null;
     }
@@ -31,6 +33,9 @@ final class Roles implements Transitions {
     if (leading != null) {
       leading.stop();
       state.clock.rearm(state.now());
+    }
+    if (isDeposedForStall) {
+      state.clock.letOthersGoFirst();
     }
     leading = null;
     candidate = null;
