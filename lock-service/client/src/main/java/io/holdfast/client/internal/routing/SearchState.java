@@ -37,12 +37,12 @@ enum SearchState {
   private static final @Nullable SearchState[][] TRANSITIONS = {
     // spotless:off
     //                MOVED     SERVED   TIMEOUT    SENT_AWAY  IDLE     LOST
-    /* CONNECTING */ {UNPROVEN, null, null, null, null, null},
-    /* UNPROVEN   */ {UNPROVEN, SERVING, PROBING, DRAINING, SERVING, CONNECTING},
-    /* SERVING    */ {UNPROVEN, null, PROBING, DRAINING, null, CONNECTING},
-    /* PROBING    */ {UNPROVEN, SERVING, SEARCHING, DRAINING, SERVING, CONNECTING},
-    /* SEARCHING  */ {UNPROVEN, SERVING, null, DRAINING, SERVING, CONNECTING},
-    /* DRAINING   */ {UNPROVEN, SERVING, SEARCHING, null, null, CONNECTING},
+    /* CONNECTING */ {UNPROVEN, null,    null,      null,      null,    null},
+    /* UNPROVEN   */ {UNPROVEN, SERVING, PROBING,   DRAINING,  SERVING, CONNECTING},
+    /* SERVING    */ {UNPROVEN, null,    PROBING,   DRAINING,  null,    CONNECTING},
+    /* PROBING    */ {UNPROVEN, SERVING, SEARCHING, DRAINING,  SERVING, CONNECTING},
+    /* SEARCHING  */ {UNPROVEN, SERVING, null,      DRAINING,  SERVING, CONNECTING},
+    /* DRAINING   */ {UNPROVEN, SERVING, SEARCHING, null,      null,    CONNECTING},
     // spotless:on
   };
 
