@@ -405,7 +405,7 @@ public final class HttpApi {
       tls.ifPresent(current -> secured.setSSLSocketFactory(socketsOf(current.get())));
     }
     request.setRequestMethod(method);
-    request.setRequestProperty("accept", "application/json, */*");
+    request.setRequestProperty("accept", "application/json; countdown=true, */*");
     request.setInstanceFollowRedirects(false);
     request.setConnectTimeout(millis(shorter(CONNECT_TIMEOUT, longest)));
     request.setReadTimeout(millis(longest));

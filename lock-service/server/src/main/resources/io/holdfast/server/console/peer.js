@@ -77,7 +77,7 @@ async function problemOf(response) {
 async function askOne(peer, method, where, body) {
   const request = {
     method,
-    headers: headers(body === undefined ? { accept: "application/json" } : { "content-type": "application/json" }),
+    headers: headers(body === undefined ? { accept: "application/json; countdown=true" } : { "content-type": "application/json" }),
     body: body === undefined ? undefined : JSON.stringify(body),
     signal: AbortSignal.timeout(PATIENCE_MILLIS),
     cache: "no-store",

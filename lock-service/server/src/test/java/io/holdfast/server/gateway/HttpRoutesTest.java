@@ -77,12 +77,14 @@ class HttpRoutesTest {
   }
 
   @Test
-  void readsOfLocksCountDownWithAnyAcceptHeader() throws Exception {
+  void readsOfLocksCountDownOnlyOnRequest() throws Exception {
     for (String path : List.of("/v1/locks/a", "/v1/locks")) {
       var asking = harness.request(path).header("Accept", "application/json; countdown=true");
 
       assertThat(harness.send(asking.build()).body()).contains("\"keptMillisLeft\":900");
-      assertThat(harness.get(path).body()).contains("\"keptMillisLeft\":900");
+      assertThat(harness.get(path).body())
+          .contains("\"kept\":true")
+          .doesNotContain("keptMillisLeft");
     }
   }
 

@@ -357,7 +357,7 @@ public final class HttpCall extends LoopClient {
       end(new HttpProblem(failed));
       return;
     }
-    end(reply, Buffer.buffer(ProtocolCodec.encodeBody(reply)));
+    end(reply, Buffer.buffer(ProtocolCodec.encodeBody(Countdown.ifAccepted(this, reply))));
   }
 
   /** Answers with a reply that is no failure, and one more field that only HTTP has. */

@@ -247,6 +247,7 @@ class OpenApiTest {
         endpoint.template().replace("{session}", "7").replace("{lock}", "a").replace("{peer}", "4");
     HttpRequest.Builder request =
         harness.request(endpoint == Endpoint.WATCH ? path + "?prefix=" : path);
+    request.header("Accept", "application/json; countdown=true");
     if (endpoint.takesBody()) {
       request.header("Content-Type", "application/json");
     }
