@@ -13,7 +13,6 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -88,11 +87,8 @@ record DescriptorJson(JsonNode content, Descriptor fields) {
       }
     }
     if (failure instanceof UnrecognizedPropertyException unknown) {
-      List<String> known =
-          Stream.of(unknown.getReferringClass().getRecordComponents())
-              .map(RecordComponent::getName)
-              .toList();
-      return Fields.wrong(path, "is unknown; expected one of " + String.join(", ", known));
+      return Fields.wrong(
+          path, "is unknown; expected one of " + fieldsOf(unknown.getReferringClass()));
     }
     if (failure instanceof Either.Neither neither) {
       return Fields.expected(
@@ -112,8 +108,17 @@ record DescriptorJson(JsonNode content, Descriptor fields) {
     if (type == null) {
       return "a value";
     }
+    if (type.isRecord()) {
+      return "an object with the fields " + fieldsOf(type);
+    }
     return SCALARS.getOrDefault(
         type, Collection.class.isAssignableFrom(type) ? "an array" : "an object");
+  }
+
+  private static String fieldsOf(Class<?> record) {
+    return Stream.of(record.getRecordComponents())
+        .map(RecordComponent::getName)
+        .collect(Collectors.joining(", "));
   }
 
   boolean has(String field) {
