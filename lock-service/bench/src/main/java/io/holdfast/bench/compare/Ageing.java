@@ -6,7 +6,7 @@ import static io.holdfast.bench.compare.Contender.UNAGED;
 import io.holdfast.bench.ageing.WatchedCluster;
 import io.holdfast.bench.worker.Figure;
 import io.holdfast.bench.worker.Measured;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +47,7 @@ final class Ageing {
       turns.ask(UNAGED, it -> WatchedCluster.useNames(it.system(), 0, 1));
     }
     BOTH.forEach(cluster -> turns.warmUntilLevel(cluster, /* allowsErrors= */ false));
-    Map<Contender, WatchedCluster> watches = new HashMap<>();
+    Map<Contender, WatchedCluster> watches = new LinkedHashMap<>();
     for (Contender cluster : BOTH) {
       turns
           .ask(cluster, it -> WatchedCluster.of(it.system()))
@@ -57,10 +57,8 @@ final class Ageing {
       age(BATCHES_PER_ROUND);
       BOTH.forEach(cluster -> turns.loadWhole(cluster, LOAD));
     }
-    for (Contender cluster : BOTH.stream().filter(watches::containsKey).toList()) {
-      WatchedCluster watch = watches.get(cluster);
-      turns.figures(cluster, TITLE, it -> watch.figures(it.system()));
-    }
+    watches.forEach(
+        (cluster, watch) -> turns.figures(cluster, TITLE, it -> watch.figures(it.system())));
     turns.stop(BOTH);
     addRates(results);
   }

@@ -65,7 +65,7 @@ final class FileOptions {
     }
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path log : files.filter(FileOptions::isLog).toList()) {
-        Path copy = logs.resolve(directory.getParent().relativize(log));
+        Path copy = logs.resolve(directory.getFileName()).resolve(directory.relativize(log));
         Files.createDirectories(copy.getParent());
         Files.copy(log, copy);
       }

@@ -41,7 +41,7 @@ abstract class LinkedCluster implements LockSystem {
   /** Builds the link, which is not shaped yet. */
   LinkedCluster(Setup setup, ClientAccess access) throws IOException, InterruptedException {
     this.shape = Objects.requireNonNull(setup.link());
-    this.link = new Link(launcher().getParent());
+    this.link = new Link(Objects.requireNonNull(launcher().getParent()));
     this.access = access;
     HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     access.tls().ifPresent(builder::sslContext);

@@ -63,8 +63,8 @@ public final class HeldLocks {
         List<Request> acquires = new ArrayList<>();
         for (int number = first; number < Math.min(to, first + IN_FLIGHT_MAX); number++) {
           long session = sessions.get((number - from) % sessions.size());
-          long request = (number - from) / sessions.size() + 1;
-          long answered = (first - from) / sessions.size();
+          long request = ((long) number - from) / sessions.size() + 1;
+          long answered = ((long) first - from) / sessions.size();
           String lock = String.format(Locale.ROOT, "orders/customer/%07d", number);
           acquires.add(
               new Request.Acquire(session, 0, null, lock, "main", AcquireMode.exclusive(), 0)

@@ -154,8 +154,8 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
   }
 
   /**
-   * A holder loses the {@code read} permission, and its hold while it reconnects. Peers with
-   * few retained responses cannot serve such a client fully.
+   * A holder loses the {@code read} permission, and its hold while it reconnects. Peers with few
+   * retained responses cannot serve such a client fully.
    */
   private boolean restrictHolder(Random choices) {
     List<Stake> holds =
