@@ -44,7 +44,7 @@ public final class Ballast {
       return;
     }
     String lock = lock(begun++);
-    calls.insist(
+    calls.insistWithBackoff(
         new Request.OpenSession(lock, LASTS_MILLIS, METADATA),
         reply -> {
           if (reply instanceof Reply.SessionOpened opened) {
@@ -56,11 +56,11 @@ public final class Ballast {
   }
 
   private void acquire(long session, String lock) {
-    calls.insist(
+    calls.insistWithBackoff(
         new Request.Acquire(session, 0, RequestId.of(1), lock, OWNER, AcquireMode.exclusive(), 0),
         reply -> {
           if (lock.equals(KEPT_LOCK) && reply instanceof Reply.Granted granted) {
-            calls.insist(
+            calls.insistWithBackoff(
                 new Request.Release(
                     session, RequestId.of(2), 0, lock, OWNER, granted.token(), LASTS_MILLIS),
                 released -> openNext());

@@ -14,6 +14,7 @@ import java.util.random.RandomGenerator;
 /** Sends each request over a connection of its own to any peer, as HTTP behind a load balancer. */
 public final class OneShotCalls {
   private static final long TIMEOUT_MILLIS = 700;
+  private static final long TIMEOUT_MILLIS_MAX = 30_000;
   private static final int RETRY_MILLIS_MAX = 60;
 
   private final SimWorld world;
@@ -30,11 +31,29 @@ public final class OneShotCalls {
 
   /** Repeats a request until its answer is final, or the faults end. */
   public void insist(Request request, Consumer<Reply> then) {
+    insist(request, TIMEOUT_MILLIS, 1, then);
+  }
+
+  /**
+   * The same for one of many callers. Each unknown outcome doubles its timeout, or their retries
+   * would outrun a slow log and leave a backlog of minutes.
+   */
+  void insistWithBackoff(Request request, Consumer<Reply> then) {
+    insist(request, TIMEOUT_MILLIS, 2, then);
+  }
+
+  private void insist(Request request, long timeoutMillis, int growth, Consumer<Reply> then) {
     once(
         request,
+        timeoutMillis,
         reply -> {
           if (reply instanceof Reply.Failed failed && failed.error().retryable()) {
-            world.afterMillis(1 + random.nextInt(RETRY_MILLIS_MAX), () -> insist(request, then));
+            long next =
+                failed.error().definite()
+                    ? timeoutMillis
+                    : Math.min(timeoutMillis * growth, TIMEOUT_MILLIS_MAX);
+            world.afterMillis(
+                1 + random.nextInt(RETRY_MILLIS_MAX), () -> insist(request, next, growth, then));
           } else {
             then.accept(reply);
           }
@@ -43,6 +62,10 @@ public final class OneShotCalls {
 
   /** Sends a request once. Without an answer in time, its outcome is unknown. */
   void once(Request request, Consumer<Reply> then) {
+    once(request, TIMEOUT_MILLIS, then);
+  }
+
+  private void once(Request request, long timeoutMillis, Consumer<Reply> then) {
     if (cluster.isHealing()) {
       return;
     }
@@ -57,7 +80,7 @@ public final class OneShotCalls {
         };
     if (new DirectClient(principal).send(peer, request, first)) {
       world.afterMillis(
-          TIMEOUT_MILLIS,
+          timeoutMillis,
           () -> first.accept(Reply.Failed.of(ErrorCode.OUTCOME_UNKNOWN, "no answer")));
     } else {
       first.accept(Reply.Failed.of(ErrorCode.UNAVAILABLE, "connection refused"));
