@@ -75,8 +75,8 @@ public final class ServerCommand implements Callable<Integer> {
   @Option(
       names = "--found",
       description = {
-        "With cluster.auto-init: bootstrap even if a minority of the peers is unreachable"
-            + " (cluster.found=true)."
+        "After a restore, or with cluster.auto-init: bootstrap even if a minority of the peers is"
+            + " unreachable (cluster.found=true)."
       })
   private boolean found;
 
