@@ -853,7 +853,7 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- What Maven Central wants beside the jars. Slow, so not part of every build; see docs/releasing.md. -->
+    <!-- What Maven Central wants beside the jars. Slow, so not part of every build; see docs/internals/releasing.md. -->
     <profile>
       <id>release</id>
       <build>

@@ -1,4 +1,4 @@
-# Publishes to Maven Central and as a GitHub release when a tag is pushed and its tests pass. docs/releasing.md says what it needs.
+# Publishes to Maven Central and as a GitHub release when a tag is pushed and its tests pass. docs/internals/releasing.md says what it needs.
 name: release
 on:
   push:

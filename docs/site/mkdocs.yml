@@ -115,7 +115,7 @@ nav:
       - chaos.md
       - other-systems.md
       - tutorials/nightly-chaos.md
-      - simulator.md
+      - internals/simulator.md
       - Reference:
           - chaos-reference.md
           - driver-kit.md
@@ -126,10 +126,10 @@ nav:
       - checker-reference.md
   - Internals:
       - architecture.md
-      - decisions/README.md
-      - raft.md
+      - internals/decisions.md
+      - internals/raft.md
       - generated/raft-scenarios.md
-      - storage.md
-      - transport.md
+      - internals/storage.md
+      - internals/transport.md
       - spec/README.md
-      - releasing.md
+      - internals/releasing.md

@@ -25,7 +25,7 @@ class CommandReferenceTest {
       # Command line
 
       The commands and their options, as `./holdfast COMMAND --help` prints them. A checkout also has
-      [`compare` and `jmh`](../../lock-service/bench/README.md), and [`mutate`](../simulator.md).
+      [`compare` and `jmh`](../../lock-service/bench/README.md), and [`mutate`](../internals/simulator.md).
 
       A length of time is one or more whole numbers with units: `500ms`, `90s`, `1h30m`, `1d`, `2w`. Case and spaces do not matter, and
       units may be spelled out, as in `15min` or `'2 days'`. `0`, `hourly`, `daily` and `weekly` are lengths too. An option with a unit of

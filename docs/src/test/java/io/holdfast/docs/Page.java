@@ -29,10 +29,10 @@ record Page(Path file, String text) {
             "",
             "checker/proofs",
             "docs",
-            "docs/decisions",
             "docs/examples",
             "docs/generated",
             "docs/integrations",
+            "docs/internals",
             "docs/spec",
             "docs/tutorials",
             "lock-service/bench")) {

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Records a release for the tests of later builds; see docs/releasing.md. It records the Holdfast
+ * Records a release for the tests of later builds; see docs/internals/releasing.md. It records the Holdfast
  * that is on its class path.
  */
 public final class Recorder {

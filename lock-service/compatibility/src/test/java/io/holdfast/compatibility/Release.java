@@ -78,7 +78,7 @@ record Release(String name) {
     List<String> fresh = broken.stream().filter(it -> !known.contains(it)).toList();
     assertThat(fresh)
         .withFailMessage(
-            "This build breaks release %s; see docs/releasing.md#compatibility:%n  %s",
+            "This build breaks release %s; see docs/internals/releasing.md#compatibility:%n  %s",
             name, String.join("\n  ", fresh))
         .isEmpty();
     assertThat(known.stream().filter(it -> !broken.contains(it)))
