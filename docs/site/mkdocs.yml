@@ -96,7 +96,6 @@ nav:
   - Run a cluster:
       - Deploying:
           - install.md
-          - production.md
           - kubernetes.md
           - embedding.md
           - security.md
@@ -110,7 +109,6 @@ nav:
       - Reference:
           - generated/configuration.md
           - generated/metrics.md
-          - operations-reference.md
   - Run chaos:
       - chaos.md
       - other-systems.md

@@ -88,7 +88,7 @@ public final class Logging {
   /**
    * Waits until the queued lines are written, but only for {@link #FLUSH_LIMIT} for the audit file,
    * and as long for the log. A peer that fails does so twice, in {@link #printLast} and at its
-   * exit. With {@link #LAST_LINE_LIMIT}, that gives the bound in docs/operations-reference.md.
+   * exit. With {@link #LAST_LINE_LIMIT}, that gives the bound in docs/operations.md.
    */
   public static synchronized void flush() {
     Trail current = trail;
