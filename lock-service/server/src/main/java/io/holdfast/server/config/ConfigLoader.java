@@ -131,7 +131,8 @@ final class ConfigLoader {
     String advice =
         nearest
             .map(name -> "did you mean " + name + "?")
-            .orElse("the keys are listed in docs/generated/configuration.md");
+            .orElse(
+                "docs/generated/configuration.md lists the keys, and CHANGELOG.md the removed ones");
     // A secret in Base64 on a line of its own looks like a key without a value.
     boolean maybeSecret =
         nearest.isEmpty()

@@ -10,14 +10,21 @@ public final class NearestName {
 
   /**
    * The candidate with the fewest edits (insert, delete, replace, swap neighbours; Damerau 1964),
-   * unless even that one shares too little with what was written.
+   * unless even that one shares too little with what was written. The prefix that every variable
+   * has does not count as shared.
    */
   public static Optional<String> to(String written, Collection<String> candidates) {
+    int prefix =
+        written.startsWith(ConfigKey.ENVIRONMENT_PREFIX)
+            ? ConfigKey.ENVIRONMENT_PREFIX.length()
+            : 0;
     return candidates.stream()
         .min(
             Comparator.<String>comparingInt(candidate -> distance(written, candidate))
                 .thenComparing(Comparator.naturalOrder()))
-        .filter(best -> distance(written, best) * 2 <= Math.max(written.length(), best.length()));
+        .filter(
+            best ->
+                distance(written, best) * 2 <= Math.max(written.length(), best.length()) - prefix);
   }
 
   /** Optimal string alignment distance. */

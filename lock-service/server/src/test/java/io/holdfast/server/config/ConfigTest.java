@@ -114,6 +114,18 @@ class ConfigTest {
                 + " HOLDFAST_DATA_DIR or with --set data.dir=...");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "HOLDFAST_RELEASE_ON_RETURN",
+    "HOLDFAST_RAISE_AFTER_LOSS",
+    "HOLDFAST_DETECT_DEADLOCKS",
+    "HOLDFAST_SESSION_OWNER_AS_WAITER"
+  })
+  void aRemovedVariableIsNotTakenForAMisspeltOne(String name) {
+    environment.put(name, "true");
+    assertThat(problems()).singleElement().asString().endsWith("CHANGELOG.md the removed ones");
+  }
+
   @Test
   void aNameLikeNothingKnownPointsToThePage() {
     flags.add("qqqqqqqqqqqqqqqqqqqqqqqqqqqqq=1");
