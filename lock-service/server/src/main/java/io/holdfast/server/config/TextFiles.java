@@ -34,7 +34,8 @@ public final class TextFiles {
       }
       return text;
     } catch (CharacterCodingException e) {
-      throw new IOException("it is not UTF-8 text, nor UTF-16 with a byte order mark", e);
+      throw new IOException(
+          "it is binary, or it is not UTF-8 text or UTF-16 with a byte order mark", e);
     }
   }
 }

@@ -35,7 +35,8 @@ public final class TextFile {
     try {
       text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
-      throw new IOException("it is not UTF-8 text, nor UTF-16 with a byte order mark", e);
+      throw new IOException(
+          "it is binary, or it is not UTF-8 text or UTF-16 with a byte order mark", e);
     }
     if (text.indexOf(0) >= 0) {
       throw new IOException("it is binary, or UTF-16 without a byte order mark; save it as UTF-8");

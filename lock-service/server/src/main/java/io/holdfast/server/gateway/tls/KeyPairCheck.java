@@ -63,7 +63,8 @@ final class KeyPairCheck {
     if (!matches) {
       throw new GeneralSecurityException(
           "the private key does not match the certificate of "
-              + certificate.getSubjectX500Principal());
+              + certificate.getSubjectX500Principal()
+              + ", which is the first of its chain; the key's own certificate must come before its CAs");
     }
   }
 }
