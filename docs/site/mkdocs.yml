@@ -77,7 +77,6 @@ nav:
           - http-api.md
       - Guides:
           - periods.md
-          - ttl.md
           - migration.md
           - examples/README.md
       - Integrations:
@@ -89,7 +88,6 @@ nav:
           - integrations/testcontainers.md
       - Reference:
           - integrations/spring-reference.md
-          - ordering.md
           - generated/limits.md
           - writing-a-client.md
           - stream-protocol.md

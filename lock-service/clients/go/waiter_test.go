@@ -219,7 +219,7 @@ func TestADeadlineIsSentAsTheLimitAndOnlyACancellationEndsTheWaitBeforeIt(t *tes
 type orderedProgram struct {
 	prefix string
 	// Blocks may wait for goroutines that take locks. Such nesting is not declared, so it would wait for
-	// the pause of a multi-lock (docs/ordering.md) if the waits had no time limits.
+	// the pause of a multi-lock (docs/clients.md) if the waits had no time limits.
 	hasChildren bool
 	detached    chan error
 	running     sync.WaitGroup

@@ -16,7 +16,7 @@ import java.util.function.ToLongFunction;
 /**
  * The leader's choice of requests that {@linkplain Command.Overtake overtake} waiting multi-locks.
  * A request passes at once if its {@link Nesting} is declared. Any other passes when it has to:
- * shortly before a time limit in its queue, or after the pause. See docs/ordering.md.
+ * shortly before a time limit in its queue, or after the pause. See docs/clients.md.
  *
  * <p>Nothing here is replicated: any choice is safe, and a new leader starts afresh.
  */

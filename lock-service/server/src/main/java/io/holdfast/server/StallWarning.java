@@ -26,7 +26,7 @@ final class StallWarning {
             + stall.wanted()
             + "' behind a multi-lock, which waits for that session's lock '"
             + stall.held()
-            + "'; if the session nests these locks, declare the nesting (see docs/ordering.md), or"
+            + "'; if the session nests these locks, declare the nesting (see docs/clients.md), or"
             + " set "
             + ConfigKeys.LOCK_OVERTAKE_PAUSE_MILLIS.name()
             + " to 0");

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The releases and withdrawals in flight in one session, by waiter. Until one ends, the service may
  * still count its hold or wait, and would report a cycle through it to any client. So a request
- * names no waiter that has a leftover, and first waits for them to end (docs/ordering.md).
+ * names no waiter that has a leftover, and first waits for them to end (docs/clients.md).
  */
 public final class Leftovers {
   private final ClientRuntime runtime;
