@@ -14,8 +14,8 @@ public final class PlantedPage {
       """
       # Planted bugs
 
-      Each of these bugs was planted in the code to verify that the tests detect it. The first command
-      generates this page:
+      These bugs are model-written. Each was planted in the code to verify that the tests detect it. The
+      first command generates this page:
 
       ```
       ./holdfast simulate --bugs all RANGES --write-table
