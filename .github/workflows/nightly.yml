@@ -6,13 +6,12 @@ on:
   workflow_dispatch:
     inputs:
       minutes:
-        description: How long each group of faults and each attack runs
-        default: "60"
+        description: How many minutes each group of faults, the simulation and the conformance suite run; empty for their full length
 permissions:
   contents: read
 concurrency: nightly
 env:
-  CI_MINUTES: ${{ inputs.minutes || '60' }}
+  CI_MINUTES: ${{ inputs.minutes }}
   CI_SEED: ${{ github.run_number }}
 jobs:
   attack:
