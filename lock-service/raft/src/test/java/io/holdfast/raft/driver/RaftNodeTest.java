@@ -10,6 +10,7 @@ import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.Role;
 import io.holdfast.raft.message.Message;
+import io.holdfast.raft.message.Message.FoundingRequest;
 import io.holdfast.raft.message.Message.Heartbeat;
 import io.holdfast.raft.message.Message.PreVoteReply;
 import io.holdfast.raft.message.Message.PreVoteRequest;
@@ -218,6 +219,24 @@ class RaftNodeTest {
     node.close();
   }
 
+  @Test
+  void aPeerInQuarantineLearnsAddressesOnlyFromAnIntroduction() {
+    SilentTransport transport = new SilentTransport();
+    LogStorage.Predecessor damaged = new LogStorage.Predecessor.InPlace(new TreeSet<>(List.of(5L)));
+    RaftNode<Long> node = node(new ArrayList<>(), transport, 3, Optional.of(damaged));
+    Sender unlisted = new Sender(new PeerId(4), 1, 5, 7);
+    node.start(0);
+
+    transport.deliver(unlisted, new FoundingRequest(9, voters(4), false));
+    node.turn(1_000_000);
+    assertThat(transport.connected).extracting(Member::id).doesNotContain(unlisted.peer());
+
+    transport.deliver(unlisted, FoundingRequest.introducing(voters(4)));
+    node.turn(2_000_000);
+    assertThat(transport.connected).extracting(Member::id).contains(unlisted.peer());
+    node.close();
+  }
+
   private static RaftNode<Long> node(List<String> heard) {
     return node(heard, new SilentTransport());
   }
@@ -312,6 +331,7 @@ class RaftNodeTest {
     private @Nullable Listener listener;
     private long handshakeNanos;
     private boolean broken;
+    private List<Member> connected = List.of();
     private final List<PeerId> dropped = new ArrayList<>();
 
     @Override
@@ -329,7 +349,9 @@ class RaftNodeTest {
     }
 
     @Override
-    public void connect(Collection<Member> peers) {}
+    public void connect(Collection<Member> peers) {
+      connected = List.copyOf(peers);
+    }
 
     @Override
     public void send(Sender from, List<PeerId> receivers, Message message) {
