@@ -55,6 +55,8 @@
     <slow.excludedGroups>${excludedGroups},!slow</slow.excludedGroups>
     <!-- With -DskipUnitTests, 'mvn verify' runs only what 'mvn test' has left out. -->
     <skipUnitTests>${skipTests}</skipUnitTests>
+    <!-- 'holdfast mutate' puts a mutant here. -->
+    <unit.classes>${project.build.outputDirectory}</unit.classes>
     <skipTests>false</skipTests>
     <!-- Failsafe does not read skipTests. -->
     <skipITs>${skipTests}</skipITs>
@@ -571,6 +573,7 @@
           <version>3.7.0</version>
           <configuration>
             <argLine>-Xmx1g ${test.compiler}</argLine>
+            <classesDirectory>${unit.classes}</classesDirectory>
             <trimStackTrace>false</trimStackTrace>
             <includes>
               <include>${test.classes}</include>

@@ -53,7 +53,7 @@ final class Changes {
     return untracked.contains(file.path()) || (changed != null && changed.get(line));
   }
 
-  private static List<String> git(Path checkout, String words, String... operands)
+  static List<String> git(Path checkout, String words, String... operands)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(("git " + words).split(" ", -1)));
     command.addAll(List.of(operands));

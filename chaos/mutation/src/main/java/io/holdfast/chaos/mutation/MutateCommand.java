@@ -71,6 +71,14 @@ public final class MutateCommand implements Callable<Integer> {
   private boolean lists;
 
   @Option(
+      names = "--write-page",
+      description =
+          "Run each survivor against its module's quick tests, and write "
+              + SurvivorsPage.PATH
+              + ".")
+  private boolean writesPage;
+
+  @Option(
       names = {"-h", "--help"},
       usageHelp = true,
       description = "Show this help.")
@@ -116,14 +124,19 @@ public final class MutateCommand implements Callable<Integer> {
     Map<String, byte[]> probed = Probes.of(mutants, mutator);
     List<WorkerProcess> workers =
         Stream.generate(() -> new WorkerProcess(mutator, probed)).limit(jobs).toList();
+    Campaign.Outcome outcome;
     try {
-      Campaign.Outcome outcome =
-          new Campaign(workers, command.getErr()::println).run(mutants, runs, runsMax);
-      report.print(outcome);
-      return outcome.failing().isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+      outcome = new Campaign(workers, command.getErr()::println).run(mutants, runs, runsMax);
     } finally {
       workers.forEach(WorkerProcess::close);
     }
+    report.print(outcome);
+    if (writesPage) {
+      List<String> arguments = command.getParseResult().originalArgs();
+      SurvivorsPage.write(
+          checkout, arguments, outcome.trials(), new ModuleTests(checkout, mutator));
+    }
+    return outcome.failing().isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
   }
 
   private Selection selection() throws IOException, InterruptedException {

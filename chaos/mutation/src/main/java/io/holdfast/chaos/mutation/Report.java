@@ -50,6 +50,11 @@ final class Report {
     out.println("    " + source.get(mutant.line() - 1).strip());
   }
 
+  void print(Trial trial) throws IOException {
+    print(trial.mutant());
+    out.println("    simulator: " + describe(trial.verdict()));
+  }
+
   void print(Campaign.Outcome outcome) throws IOException {
     List<Trial> trials = outcome.trials();
     int survived = section("Survived", trials, Verdict.Survived.class);
@@ -86,8 +91,7 @@ final class Report {
     if (!trials.isEmpty()) {
       out.println(title + ": " + trials.size());
       for (Trial trial : trials) {
-        print(trial.mutant());
-        out.println("    " + describe(trial.verdict()));
+        print(trial);
       }
       out.println();
     }

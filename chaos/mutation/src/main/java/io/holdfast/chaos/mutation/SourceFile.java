@@ -82,6 +82,11 @@ record SourceFile(String path) {
         .replace('/', '.');
   }
 
+  /** The folder of its Maven module, such as {@code lock-service/raft}. */
+  String module() {
+    return path.substring(0, path.indexOf(SOURCES));
+  }
+
   String className() {
     return "io.holdfast." + name();
   }
