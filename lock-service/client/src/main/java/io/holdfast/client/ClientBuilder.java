@@ -48,12 +48,12 @@ public final class ClientBuilder {
   private Duration requestTimeout = REQUEST_TIMEOUT_DEFAULT;
   private long cacheIdleMillis = CACHE_IDLE_MILLIS_DEFAULT;
   private int cachedLocksMax = CACHED_LOCKS_DEFAULT;
-  private String ownerName = defaultOwnerName();
+  private @Nullable String ownerName;
   private @Nullable Secret<String> bearerToken;
   private @Nullable Secret<SSLContext> tls;
   private @Nullable Executor callbackExecutor;
   private @Nullable LockObserver observer;
-  private ClientListener listener = ClientListener.logging();
+  private @Nullable ClientListener listener;
   private @Nullable ClientRuntime runtime;
   private @Nullable Connector connector;
 
@@ -393,23 +393,24 @@ public final class ClientBuilder {
             credentials,
             sessionTtl.toMillis(),
             sessionGraceMillis,
-            ownerName,
+            ownerName == null ? defaultOwnerName() : ownerName,
             requestTimeout.toNanos());
     LockCache.Settings cache = new LockCache.Settings(cacheIdleMillis * 1_000_000, cachedLocksMax);
+    ClientListener events = listener == null ? ClientListener.logging() : listener;
     Executor executor = callbackExecutor;
     if (runtime != null && connector != null) {
       Callbacks callbacks = executor == null ? Callbacks.onThreads(null) : Callbacks.on(executor);
-      return new HoldfastClient(runtime, connector, settings, cache, listener, observer, callbacks);
+      return new HoldfastClient(runtime, connector, settings, cache, events, observer, callbacks);
     }
     Supplier<SSLContext> context = open(tls);
-    Preloading.begin();
     NioRuntime own = NioRuntime.start("holdfast-client");
+    Preloading.schedule(own);
     return new HoldfastClient(
         own,
         new NioConnector(own, credentials::refresh, context),
         settings,
         cache,
-        listener,
+        events,
         observer,
         Callbacks.onThreads(executor));
   }

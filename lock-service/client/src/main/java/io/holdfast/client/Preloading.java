@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Reply;
+import io.holdfast.client.spi.ClientRuntime;
 import java.io.IOException;
 import java.net.JarURLConnection;
 import java.net.URISyntaxException;
@@ -22,12 +23,19 @@ import java.util.zip.ZipEntry;
 final class Preloading {
   private static final String THREAD = "holdfast-classes";
 
+  /** The first acquire does not compete with the loading, and a short program never pays for it. */
+  private static final long DELAY_NANOS = 1_000_000_000;
+
   private static final AtomicBoolean BEGUN = new AtomicBoolean();
 
   private Preloading() {}
 
-  /** Runs once, in the background. */
-  static void begin() {
+  /** Loads the classes once, in the background, unless the runtime is closed before. */
+  static void schedule(ClientRuntime runtime) {
+    runtime.execute(() -> runtime.schedule(DELAY_NANOS, Preloading::begin));
+  }
+
+  private static void begin() {
     if (BEGUN.compareAndSet(false, true)) {
       Thread thread = new Thread(Preloading::run, THREAD);
       thread.setDaemon(true);

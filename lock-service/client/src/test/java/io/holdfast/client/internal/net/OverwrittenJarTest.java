@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,23 @@ class OverwrittenJarTest {
     }
   }
 
+  /** Notices when the client begins to load its classes ahead. */
+  private static final class Loader extends URLClassLoader {
+    final CountDownLatch preloading = new CountDownLatch(1);
+
+    Loader(List<URL> urls) {
+      super(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+      if (Thread.currentThread().getName().equals("holdfast-classes")) {
+        preloading.countDown();
+      }
+      return super.findClass(name);
+    }
+  }
+
   @Test
   void theClientReleasesTellsOfALossAndCloses() throws Exception {
     List<URL> urls = new ArrayList<>();
@@ -69,14 +87,14 @@ class OverwrittenJarTest {
       urls.add(copied(Path.of(entry)).toUri().toURL());
     }
     try (LoopbackPeer peer = new LoopbackPeer();
-        URLClassLoader loader =
-            new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+        Loader loader = new Loader(urls)) {
       Callable<?> application =
           (Callable<?>)
               loader
                   .loadClass(Application.class.getName())
                   .getConstructor(String.class)
                   .newInstance(peer.address());
+      loader.preloading.await();
       while (Thread.getAllStackTraces().keySet().stream()
           .anyMatch(thread -> thread.getName().equals("holdfast-classes"))) {
         Thread.onSpinWait();
