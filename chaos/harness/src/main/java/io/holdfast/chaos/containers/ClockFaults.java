@@ -45,7 +45,7 @@ public final class ClockFaults {
     return List.of(
         fault(
             "clock",
-            "Shifts the wall clock of some peers forward or back by 30 s to a day.",
+            "Shifts the wall clock of some peers forward or back by 30 s to 17 h.",
             ClockFaults::jump,
             unpromised),
         fault(
