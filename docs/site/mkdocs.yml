@@ -63,24 +63,25 @@ nav:
           - generated/nightly.md
           - generated/chaos-comparison.md
           - generated/planted-bugs.md
-  - Take locks:
+          - generated/mutants.md
+  - Take a lock:
       - Tutorials:
           - tutorials/protect-an-update.md
           - tutorials/scheduled-job.md
       - Clients:
           - client.md
+          - integrations/spring.md
           - python.md
           - go.md
           - node.md
-          - clients.md
           - generated/cli.md
           - http-api.md
       - Guides:
+          - clients.md
           - periods.md
-          - migration.md
           - examples/README.md
+          - migration.md
       - Integrations:
-          - integrations/spring.md
           - integrations/shedlock.md
           - integrations/jdbc.md
           - integrations/liquibase.md
@@ -99,27 +100,27 @@ nav:
           - security.md
           - proxies.md
       - Operating:
-          - operations.md
-          - console.md
           - monitoring.md
-          - troubleshooting.md
+          - operations.md
           - upgrading.md
+          - troubleshooting.md
+          - console.md
       - Reference:
           - generated/configuration.md
           - generated/metrics.md
-  - Run chaos:
+  - Test a lock service:
       - chaos.md
-      - other-systems.md
-      - tutorials/nightly-chaos.md
-      - internals/simulator.md
-      - Reference:
-          - chaos-reference.md
+      - Your own service:
+          - other-systems.md
           - driver-kit.md
           - driver-protocol.md
-  - Check histories:
-      - checker.md
-      - tutorials/invalid-run.md
-      - checker-reference.md
+          - tutorials/nightly-chaos.md
+      - Histories:
+          - tutorials/invalid-run.md
+          - checker.md
+      - Reference:
+          - chaos-reference.md
+          - checker-reference.md
   - Internals:
       - architecture.md
       - internals/decisions.md
@@ -127,5 +128,6 @@ nav:
       - generated/raft-scenarios.md
       - internals/storage.md
       - internals/transport.md
+      - internals/simulator.md
       - spec/README.md
       - internals/releasing.md
