@@ -33,10 +33,13 @@ final class JobGuard {
   /**
    * Ends every process that has a mark, or was seen to descend from one that has: SIGTERM, then
    * SIGKILL. What a process starts after its SIGTERM is left alone while it lives, because that is
-   * how scripts clean up. The guard looks again when it has found none, because a look misses what
-   * is started meanwhile. The command itself needs no mark: the guard stands in its folder of
+   * how scripts clean up. The command itself needs no mark: the guard stands in its folder of
    * {@code /proc}, which no later process of that number inherits. It reads on during the grace,
    * because this process may be killed or stopped meanwhile.
+   *
+   * <p>A look misses a process that is started meanwhile, and the variables of one that is in
+   * {@code exec}. So the job is gone after an empty look during which no process of the host has
+   * forked or been in {@code exec}, or else after three empty looks.
    *
    * <p>A shell cannot read with a time limit. So a clock writes the time into the same pipe. A time
    * after the limit then proves that no later limit was written before it, however slowly the shell
@@ -146,10 +149,24 @@ final class JobGuard {
           printf '%s %s %s\\n' $kind "$process" "$name"
         done
       }
+      take_census() { # every process, with the addresses of its environment
+        set -- /proc/[0-9]*/stat
+        census="$* $(cut -d' ' -f1,50,51 "$@")"
+      }
+      any_in_exec() { # It has memory, but no code yet.
+        grep -qsE '\\) ([^ ]+ ){20}[1-9][0-9]* [0-9]+ [0-9]+ 0 ' /proc/[0-9]*/stat
+      }
+      is_gone() {
+        census=
+        [ "$found" != ' ' ] || take_census
+        before=$census
+        look
+        [ "$found" = ' ' ] || { empty=0; return 1; }
+        [ $((empty += 1)) -ge 3 ] || { [ "$before" ] && ! any_in_exec && take_census && [ "$census" = "$before" ]; }
+      }
       end_by() { # the times for SIGKILL and for SIGTERM
         told= empty=0
-        while look; [ "$found" != ' ' ] || [ $((empty += 1)) -lt 3 ]; do
-          [ "$found" = ' ' ] || empty=0
+        until is_gone; do
           read_clock
           if [ "$no_daemons" ] && [ "$now" -lt "$2" ] && [ $empty = 0 ] && ! has_work; then
             set -- $((now + grace)) 0
