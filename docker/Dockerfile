@@ -30,10 +30,10 @@ RUN apt-get update \
 COPY --from=runtime /opt/holdfast /opt/holdfast
 COPY lock-service/dist/bin/holdfast docker/healthcheck /opt/holdfast/bin/
 ENV PATH=/opt/holdfast/bin:/opt/holdfast/runtime/bin:$PATH
-# Makes the class archive, with which a peer starts on half the processor time.
+# Makes the class archives, with which a peer or a command starts on half the processor time.
 # Java 17 sometimes crashes while it writes the archive, above all on a busy machine; then it is made again.
 RUN for _ in 1 2 3 4 5 6 7 8; do \
-      rm -f /opt/holdfast/classes.jsa.*; holdfast --version && test -s /opt/holdfast/classes.jsa && exit 0; \
+      rm -f /opt/holdfast/*.jsa.*; holdfast prepare && exit 0; \
     done; exit 1
 
 # Clients are listened to on every interface of the container; peers on the host of cluster.peers.

@@ -23,7 +23,8 @@ class CommandsTest {
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
 
   /** Commands of other programs, which the launcher starts. */
-  private static final Set<String> ELSEWHERE = Set.of("check", "compare", "jmh", "mutate");
+  private static final Set<String> ELSEWHERE =
+      Set.of("check", "compare", "jmh", "mutate", "prepare");
 
   private static List<String> commandsOf(Page page) {
     List<String> commands = new ArrayList<>();

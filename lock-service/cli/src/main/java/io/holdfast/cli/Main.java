@@ -96,6 +96,7 @@ import picocli.CommandLine.ParseResult;
           + " histories for linearizability; 'simulate' and 'chaos' run"
           + " fault-injection tests. In a source checkout, 'compare' and 'jmh' run"
           + " benchmarks, and 'mutate' runs mutation tests.",
+      "'prepare' makes the class archives that shorten every start.",
       "Exit codes: 0 done, 1 refused, 2 usage, 3 outcome unknown, 4 service unavailable."
     })
 public final class Main {
@@ -151,6 +152,8 @@ public final class Main {
   static int run(String... arguments) {
     // Else the library looks for Groovy in every jar, which takes a seventh of a short command.
     System.setProperty("picocli.disable.closures", "true");
+    // Else it loads these types to convert to them, which no option needs.
+    System.setProperty("picocli.converters.excludes", "java.(sql|time).*");
     if (arguments.length > 0) {
       for (Class<?> command : Main.class.getAnnotation(Command.class).subcommands()) {
         String name = command.getAnnotation(Command.class).name();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.cli.cluster.ClusterPlan;
+import io.holdfast.cli.cluster.Ports;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -57,13 +58,32 @@ class InstallationIT {
   }
 
   @Test
-  void theCheckerMapsItsClassesFromAnArchive() throws Exception {
-    ProcessBuilder check = holdfast("check", home + "/docs/histories/double-grant.csv");
+  void preparedCommandsMapTheirClassesFromArchives() throws Exception {
     // Java 17 archives no class of a jar that has a space in its path.
-    check.command().set(0, assemble("plain").resolve("bin/holdfast").toString());
-    check.environment().put("HOLDFAST_JAVA_OPTS", "-Xlog:class+load");
+    Path prepared = assemble("plain");
+    run(loggingClasses(prepared, "prepare", "--clients"), 0);
+    String archived = " source: shared objects file";
 
-    assertThat(run(check, 1)).contains("LinearizabilityChecker source: shared objects file");
+    assertThat(run(loggingClasses(prepared, "check", home + "/docs/histories/double-grant.csv"), 1))
+        .contains("LinearizabilityChecker" + archived);
+    assertThat(run(loggingClasses(prepared, "lock", "--help"), 0))
+        .contains("LockCommand" + archived, "picocli.CommandLine$Interpreter" + archived);
+  }
+
+  private ProcessBuilder loggingClasses(Path installation, String... arguments) {
+    ProcessBuilder command = holdfast(arguments);
+    command.command().set(0, installation.resolve("bin/holdfast").toString());
+    command.environment().put("HOLDFAST_JAVA_OPTS", "-Xlog:class+load");
+    return command;
+  }
+
+  @Test
+  void theClientsClassPathDescribesEveryCommandAndReportsFailures() throws Exception {
+    assertThat(run(holdfast("--help"), 0)).contains("snapshot");
+    assertThat(run(holdfast("help", "bench"), 0)).contains("--endpoints");
+    assertThat(run(holdfast("unlock"), 2)).contains("Did you mean 'release'?");
+    assertThat(run(holdfast("locks", "--timeout=1s", "-e", "localhost:" + Ports.reserve()), 4))
+        .startsWith("holdfast: ");
   }
 
   @Test

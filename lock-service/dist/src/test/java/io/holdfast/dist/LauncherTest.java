@@ -28,6 +28,7 @@ class LauncherTest {
   void install() throws IOException {
     Files.createDirectories(home.resolve("bin"));
     Files.copy(Path.of("bin", "holdfast"), home.resolve("bin/holdfast"));
+    Files.createFile(home.resolve("holdfast-cli.jar"));
     Path java = Files.createDirectories(home.resolve("runtime/bin")).resolve("java");
     Files.writeString(java, "#!/bin/sh\necho \"$@\"\n");
     assertThat(java.toFile().setExecutable(true)).isTrue();
@@ -115,8 +116,7 @@ class LauncherTest {
         "#!/bin/sh\nfor o; do case $o in -XX:ArchiveClassesAtExit=*) : >\"${o#*=}\" ;; esac; done\n");
 
     Process launcher =
-        new ProcessBuilder("sh", "-c", "umask 077; sh $0 --version", home + "/bin/holdfast")
-            .start();
+        new ProcessBuilder("sh", "-c", "umask 077; sh $0 server", home + "/bin/holdfast").start();
 
     assertThat(launcher.onExit().join().exitValue()).isZero();
     for (String file : List.of("classes.jsa", "classes.jsa.for")) {
@@ -142,11 +142,27 @@ class LauncherTest {
         """
             .formatted(crashes));
 
-    Process launcher = new ProcessBuilder("sh", home + "/bin/holdfast", "--version").start();
+    Process launcher = new ProcessBuilder("sh", home + "/bin/holdfast", "server").start();
 
     assertThat(launcher.onExit().join().exitValue()).isZero();
     assertThat(Files.readAllLines(home.resolve("runtime/bin/java.attempts"))).hasSize(attempts);
     assertThat(Files.exists(home.resolve("classes.jsa"))).isEqualTo(archived);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lock", "once", "status", "snapshot", "check", "--version"})
+  void aCommandThatRunsNoPeerWaitsForNoArchive(String command) throws IOException {
+    Files.createFile(home.resolve("holdfast-checker.jar"));
+
+    assertThat(seenByJava("sh $0 " + command, "started")).isEqualTo("started");
+    assertThat(home).isDirectoryNotContaining("glob:**.jsa*");
+  }
+
+  @Test
+  void anArchiveThatWasNotMadeIsReported() throws IOException {
+    assertThat(seenByJava("echo $(sh $0 prepare 2>&1; echo $?)", ""))
+        .contains("client.jsa was not made", "client.jsa.log")
+        .endsWith(" 2");
   }
 
   @Test
