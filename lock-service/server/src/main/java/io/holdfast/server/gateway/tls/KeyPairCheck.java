@@ -33,7 +33,7 @@ final class KeyPairCheck {
         for (String type : KEY_TYPES) {
           String[] aliases = pairs.getServerAliases(type, null);
           for (String alias : aliases == null ? new String[0] : aliases) {
-            require(pairs.getPrivateKey(alias), pairs.getCertificateChain(alias)[0]);
+            require(pairs.getPrivateKey(alias), pairs.getCertificateChain(alias));
             certificates.addAll(List.of(pairs.getCertificateChain(alias)));
           }
         }
@@ -42,8 +42,9 @@ final class KeyPairCheck {
     return certificates;
   }
 
-  private static void require(PrivateKey key, X509Certificate certificate)
+  private static void require(PrivateKey key, X509Certificate[] chain)
       throws GeneralSecurityException {
+    X509Certificate certificate = chain[0];
     Signature signature =
         Signature.getInstance(
             switch (key.getAlgorithm()) {
@@ -64,7 +65,7 @@ final class KeyPairCheck {
       throw new GeneralSecurityException(
           "the private key does not match the certificate of "
               + certificate.getSubjectX500Principal()
-              + ", which is the first of its chain; the key's own certificate must come before its CAs");
+              + (chain.length > 1 ? ", which is the first of the chain; CAs must come last" : ""));
     }
   }
 }
