@@ -41,8 +41,11 @@ public final class HoldHistory implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HoldHistory.class);
 
-  /** The event loop wakes the tracker only for this many events; fewer wait for the next tick. */
-  private static final int EVENTS_TO_WAKE = 2_048;
+  /**
+   * The event loop wakes the tracker only for this many events; fewer wait for the next tick. More
+   * would lengthen each young collection, which copies those that wait.
+   */
+  private static final int EVENTS_TO_WAKE = 256;
 
   private static final long TICK_MILLIS = 100;
 

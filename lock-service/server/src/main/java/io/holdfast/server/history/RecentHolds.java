@@ -4,7 +4,6 @@ import io.holdfast.server.history.HistoryRecord.Ended;
 import io.holdfast.service.history.HistoryQuery;
 import io.holdfast.service.history.HoldRow.Position;
 import io.holdfast.service.history.Missing;
-import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,7 +23,7 @@ final class RecentHolds {
 
   private static final class Lock {
     final int share;
-    final ArrayDeque<Ended> holds = new ArrayDeque<>(1);
+    final PackedHolds holds = new PackedHolds();
 
     /** Holds that ended by this time may have been evicted; 0 if none was. */
     long evictedMillis;
@@ -48,8 +47,9 @@ final class RecentHolds {
 
   void add(Ended ended) {
     Lock lock = locks.computeIfAbsent(ended.lock(), this::empty);
-    lock.holds.addLast(ended);
-    shares.add(lock.share, ended.heapBytes());
+    int bytesBefore = lock.holds.heapBytes();
+    lock.holds.add(ended);
+    shares.add(lock.share, lock.holds.heapBytes() - bytesBefore);
     if (shares.total() > BYTES_MAX) {
       evict();
     }
@@ -63,7 +63,7 @@ final class RecentHolds {
   void read(Found found) {
     HistoryQuery query = found.query;
     Lock lock = locks.getOrDefault(query.lock().value(), empty(query.lock().value()));
-    Iterator<Ended> latestFirst = lock.holds.descendingIterator();
+    Iterator<Ended> latestFirst = lock.holds.latestFirst().iterator();
     while (latestFirst.hasNext() && found.ended.size() <= query.max()) {
       Ended ended = latestFirst.next();
       Position position = ended.end().position();
@@ -85,27 +85,22 @@ final class RecentHolds {
   private void evict() {
     long level = shares.levelFor(BYTES_MAX / 4 * 3);
     for (int left : PASSES) {
-      locks.replaceAll((name, lock) -> trimmed(lock, left, level));
+      locks.values().forEach(lock -> trim(lock, left, level));
     }
-    locks.values().removeIf(lock -> lock.holds.isEmpty());
+    locks.values().removeIf(lock -> lock.holds.count() == 0);
   }
 
-  /** A trimmed lock is a new one, because a deque never gives back its capacity. */
-  private Lock trimmed(Lock lock, int left, long level) {
-    int before = lock.holds.size();
-    while (lock.holds.size() > left && shares.bytes(lock.share) > level) {
-      Ended oldest = lock.holds.removeFirst();
-      shares.add(lock.share, -oldest.heapBytes());
-      lock.evictedMillis = Math.max(lock.evictedMillis, oldest.end().millis());
+  private void trim(Lock lock, int left, long level) {
+    int before = lock.holds.count();
+    while (lock.holds.count() > left && shares.bytes(lock.share) > level) {
+      int bytesBefore = lock.holds.heapBytes();
+      lock.evictedMillis = Math.max(lock.evictedMillis, lock.holds.removeOldest());
+      shares.add(lock.share, lock.holds.heapBytes() - bytesBefore);
     }
-    if (lock.holds.isEmpty()) {
+    if (lock.holds.count() == 0) {
       evictedMillis[lock.share] = Math.max(evictedMillis[lock.share], lock.evictedMillis);
+    } else if (lock.holds.count() < before) {
+      lock.holds.compact();
     }
-    if (lock.holds.isEmpty() || lock.holds.size() == before) {
-      return lock;
-    }
-    Lock smaller = new Lock(lock.share, lock.evictedMillis);
-    smaller.holds.addAll(lock.holds);
-    return smaller;
   }
 }
