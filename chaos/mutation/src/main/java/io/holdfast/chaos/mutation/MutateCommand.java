@@ -133,8 +133,9 @@ public final class MutateCommand implements Callable<Integer> {
     report.print(outcome);
     if (writesPage) {
       List<String> arguments = command.getParseResult().originalArgs();
-      SurvivorsPage.write(
-          checkout, arguments, outcome.trials(), new ModuleTests(checkout, mutator));
+      ModuleTests tests =
+          new ModuleTests(checkout.resolve("target/mutants"), mutator, ModuleTests.maven(checkout));
+      SurvivorsPage.write(checkout, arguments, outcome.trials(), tests);
     }
     return outcome.failing().isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
   }

@@ -40,22 +40,30 @@ final class SurvivorsPage {
   /** Runs the module's tests for each survivor first, which takes up to minutes for each. */
   static void write(Path checkout, List<String> arguments, List<Trial> trials, ModuleTests tests)
       throws IOException, InterruptedException {
+    String commit =
+        Changes.git(checkout, "describe --always --abbrev=8 --dirty --exclude=*").get(0);
+    Files.writeString(checkout.resolve(PATH), text(checkout, commit, arguments, trials, tests));
+  }
+
+  static String text(
+      Path checkout, String commit, List<String> arguments, List<Trial> trials, ModuleTests tests)
+      throws IOException, InterruptedException {
     List<Trial> survivors =
         trials.stream().filter(it -> !(it.verdict() instanceof Verdict.Killed)).toList();
     StringWriter alive = new StringWriter();
     StringWriter killed = new StringWriter();
     for (Trial trial : survivors) {
-      PrintWriter section = new PrintWriter(tests.kill(trial.mutant()) ? killed : alive);
+      ModuleTests.Result result = tests.against(trial.mutant());
+      PrintWriter section = new PrintWriter(result.killed() ? killed : alive);
       new Report(checkout, section).print(trial);
+      section.println("    tests: " + result.description());
     }
-    Files.writeString(
-        checkout.resolve(PATH),
-        PAGE.formatted(
-            Changes.git(checkout, "describe --always --abbrev=8 --dirty --exclude=*").get(0),
-            String.join(" ", arguments),
-            trials.size(),
-            trials.size() - survivors.size(),
-            alive,
-            killed));
+    return PAGE.formatted(
+        commit,
+        String.join(" ", arguments),
+        trials.size(),
+        trials.size() - survivors.size(),
+        alive,
+        killed);
   }
 }
