@@ -6,7 +6,7 @@ on:
   workflow_dispatch:
     inputs:
       minutes:
-        description: How many minutes each group of faults, the simulation and the conformance suite run; empty for their full length
+        description: How many minutes each group of faults, the simulation and the conformance suite run; empty for the length of a scheduled night
 permissions:
   contents: read
 concurrency: nightly
@@ -203,7 +203,10 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - run: sudo --preserve-env=CI_GROUP,CI_MINUTES,CI_SEED env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run "${{ matrix.part }}"
+      - env:
+          # The whole simulation takes six hours, which is GitHub's limit for a job with its build.
+          CI_MINUTES: ${{ inputs.minutes || (matrix.part == 'long-simulation' && '300' || '') }}
+        run: sudo --preserve-env=CI_GROUP,CI_MINUTES,CI_SEED env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run "${{ matrix.part }}"
       - if: always()
         run: sudo chown -R "$USER" .
       - name: Show the summary
