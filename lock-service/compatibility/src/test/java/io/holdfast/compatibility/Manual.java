@@ -22,7 +22,7 @@ record Manual(Set<String> names) {
   private static final Pattern HYPHENATED = Pattern.compile("[\\w-]+");
   private static final Pattern CONSTRUCTED = Pattern.compile("(?:new|extends) (?:\\w+\\.)*(\\w+)");
 
-  private static final Pattern PAGE = Pattern.compile("README\\.md|docs/(?!decisions/|internals/).*\\.md");
+  private static final Pattern PAGE = Pattern.compile("README\\.md|docs/(?!internals/).*\\.md");
   private static final Pattern EXAMPLE =
       Pattern.compile("(docs/examples|checker/example)/.*\\.(java|py|go|[cm]?[jt]s)");
 

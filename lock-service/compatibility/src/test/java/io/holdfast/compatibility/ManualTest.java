@@ -14,10 +14,10 @@ class ManualTest {
   @Test
   void theManualShowsTheWordsOfItsCodeAndExamples(@TempDir Path checkout) throws IOException {
     Files.createDirectories(checkout.resolve("docs/examples"));
-    Files.createDirectories(checkout.resolve("docs/decisions"));
+    Files.createDirectories(checkout.resolve("docs/internals"));
     Files.writeString(checkout.resolve("README.md"), "Prose `--max-hold`\n```\nnew a.Guard()\n```");
     Files.writeString(checkout.resolve("docs/examples/Job.java"), "succeed();");
-    Files.writeString(checkout.resolve("docs/decisions/README.md"), "`LeaderRole`");
+    Files.writeString(checkout.resolve("docs/internals/decisions.md"), "`LeaderRole`");
 
     assertThat(Manual.of(checkout).names())
         .contains("--max-hold", "new Guard", "Guard", "succeed")

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Records a release for the tests of later builds; see docs/internals/releasing.md. It records the Holdfast
- * that is on its class path.
+ * Records a release for the tests of later builds; see docs/internals/releasing.md. It records the
+ * Holdfast that is on its class path.
  */
 public final class Recorder {
   private Recorder() {}
