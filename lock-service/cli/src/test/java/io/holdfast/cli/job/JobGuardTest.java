@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -61,6 +62,28 @@ class JobGuardTest {
     guard.endAfter(Duration.ZERO);
 
     assertThat(ClusterTest.runs(orphan)).isFalse();
+  }
+
+  /**
+   * The orphan has only its variable, and replaces itself for 0.1 s, which a single look misses.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"%s &", "exec %s"})
+  void anOrphanThatForksOrExecsDuringALookIsEnded(String replace, @TempDir Path folder)
+      throws Exception {
+    String held = folder.resolve("held").toString();
+    String hop =
+        "read -r now _ </proc/uptime; now=${now%.*}${now#*.}; end=${1:-$((now + 10))};"
+            + " [ $now -lt $end ] || exec sleep 300; "
+            + replace.formatted("sh -c \"$0\" \"$0\" $end");
+    firstLineOf(
+        "exec 9>%s; flock 9; hop='%s'; prlimit --locks=unlimited sh -c \"$hop\" \"$hop\" & echo"
+            .formatted(held, hop));
+    command.waitFor();
+
+    guard.endAfter(Duration.ZERO);
+
+    assertThat(new ProcessBuilder("flock", "-n", held, "true").start().waitFor()).isZero();
   }
 
   /** As under {@code su -}. The wrapper is killed in the grace, when the parents are gone. */
