@@ -236,6 +236,7 @@ final class Arguments {
     Arguments arguments = new Arguments();
     // These converters are loaded by reflection, and no option needs them.
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+    System.setProperty("picocli.disable.closures", "true"); // Else it searches all jars for Groovy.
     new CommandLine(arguments)
         .setExpandAtFiles(false)
         .setOverwrittenOptionsAllowed(true)

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Checks a small history of each common kind. The launcher starts it once to learn which classes
- * belong in the class archive, from which every later start maps them.
+ * Checks a small history of each common kind. {@code holdfast prepare} starts it to learn which
+ * classes belong in the class archive, from which every later start maps them.
  */
 final class ClassTraining {
   /** Each is invalid, so that it is also explained. */
@@ -73,6 +73,7 @@ final class ClassTraining {
       Files.delete(file);
       Files.delete(report);
     }
+    System.exit(0); // As the command does; that loads classes too.
   }
 
   private static void check(String... words) {

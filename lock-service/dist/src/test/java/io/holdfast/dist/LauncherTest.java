@@ -158,6 +158,17 @@ class LauncherTest {
     assertThat(home).isDirectoryNotContaining("glob:**.jsa*");
   }
 
+  @ParameterizedTest
+  @CsvSource({"202001010000, true", "201901010000, false", "202101010000, false"})
+  void anArchiveIsUsedOnlyWhileItsJarsKeepTheirTimes(String time, boolean used) throws IOException {
+    String call =
+        ("cd ${0%%/*}/..; touch -t 202001010000 *.jar; touch classes.jsa.new; sh $0 server;"
+                + " touch -t %s *.jar; sh $0 snapshot")
+            .formatted(time);
+
+    assertThat(seenByJava(call, "$*").contains("-XX:SharedArchiveFile")).isEqualTo(used);
+  }
+
   @Test
   void anArchiveThatWasNotMadeIsReported() throws IOException {
     assertThat(seenByJava("echo $(sh $0 prepare 2>&1; echo $?)", ""))
