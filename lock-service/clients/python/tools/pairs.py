@@ -1,9 +1,14 @@
 #!/usr/bin/env python3
-"""Prints acquire-release pairs a second: pairs.py holdfast|etcd HOST:PORT THREADS SECONDS.
+"""The Python clients' load in 'holdfast compare'.
 
-The threads share one client, and each has a lock of its own.
+Usage: pairs.py holdfast|redis-memory|etcd threads|tasks HOST:PORT CALLERS WARM_UP SECONDS
+
+The callers share one client, and each has a lock of its own. It prints pairs per second,
+microseconds of CPU time per pair, and the versions of Python and a rival's library.
 """
 
+import asyncio
+import platform
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -11,28 +16,60 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "src"))
 
-WARM_UP_SECONDS = 2
-
-system, endpoint, threads, seconds = sys.argv[1], sys.argv[2], int(sys.argv[3]), int(sys.argv[4])
+system, style, endpoint = sys.argv[1:4]
+callers, warm_up, seconds = map(int, sys.argv[4:])
+host, port = endpoint.split(":")
+versions = f"Python {platform.python_version()}"
 if system == "etcd":
     import etcd3
 
-    host, port = endpoint.split(":")
     client = etcd3.client(host, int(port))
+    versions += f", python3-etcd3 {etcd3.__version__}"
+elif system == "redis-memory":
+    import redis.asyncio
+
+    client = (redis.asyncio if style == "tasks" else redis).Redis(host=host, port=int(port))
+    versions += f", redis-py {redis.__version__}"
 else:
     import holdfast
 
     client = holdfast.Client(endpoint)
-start = time.monotonic() + WARM_UP_SECONDS
+options = {"timeout": 10} if system == "redis-memory" else {}  # Else its lock never expires.
+pairs = [0] * callers
+stopped = False
 
 
-def count_pairs(thread):
-    pairs = 0
-    while (now := time.monotonic()) < start + seconds:
-        with client.lock(f"pairs/python/{thread}"):
-            pairs += now >= start
-    return pairs
+def in_thread(caller: int) -> None:
+    while not stopped:
+        with client.lock(f"pairs/python/{caller}", **options):
+            pairs[caller] += 1
 
 
-with client, ThreadPoolExecutor(threads) as pool:
-    print(sum(pool.map(count_pairs, range(threads))) // seconds)
+async def in_task(caller: int) -> None:
+    while not stopped:
+        async with client.lock(f"pairs/python/{caller}", **options):
+            pairs[caller] += 1
+
+
+async def in_tasks() -> None:
+    await asyncio.gather(*map(in_task, range(callers)))
+
+
+def sample_after(pause: int) -> tuple[int, float, float]:
+    time.sleep(pause)
+    return sum(pairs), time.monotonic(), time.process_time()
+
+
+with ThreadPoolExecutor(callers) as pool:
+    if style == "tasks":
+        loops = [pool.submit(asyncio.run, in_tasks())]
+    else:
+        loops = [pool.submit(in_thread, caller) for caller in range(callers)]
+    try:
+        before, after = sample_after(warm_up), sample_after(seconds)
+    finally:
+        stopped = True
+    for loop in loops:
+        loop.result()
+count, wall, cpu = (end - start for start, end in zip(before, after, strict=True))
+print(count / wall, cpu * 1e6 / count, versions)

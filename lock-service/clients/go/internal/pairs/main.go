@@ -1,54 +1,68 @@
-// Pairs prints acquire-release pairs a second. Its goroutines share one client, and each has a lock
-// of its own.
+// Pairs is the Go client's load in 'holdfast compare': pairs HOST:PORT CALLERS WARM_UP SECONDS.
+// Its goroutines share one client, and each has a lock of its own. It prints pairs per second,
+// microseconds of CPU time per pair, and the version of Go.
 package main
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"log"
+	"os"
+	"runtime"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"syscall"
 	"time"
 
 	holdfast "github.com/holdfast/holdfast/lock-service/clients/go"
 )
 
-const warmUp = 2 * time.Second
-
 func main() {
-	endpoint := flag.String("endpoint", "localhost:7070", "a peer")
-	loops := flag.Int("loops", 1, "goroutines")
-	seconds := flag.Int("seconds", 5, "time that is counted")
-	flag.Parse()
-	client, err := holdfast.New(holdfast.Config{Endpoints: []string{*endpoint}})
+	if len(os.Args) != 5 {
+		log.Fatal("usage: pairs HOST:PORT CALLERS WARM_UP SECONDS")
+	}
+	client, err := holdfast.New(holdfast.Config{Endpoints: os.Args[1:2]})
+	check(err)
+	defer client.Close()
+	var pairs atomic.Int64
+	var stopped atomic.Bool
+	var callers sync.WaitGroup
+	for caller := range argument(2) {
+		callers.Add(1)
+		go func() {
+			defer callers.Done()
+			for name := fmt.Sprint("pairs/go/", caller); !stopped.Load(); pairs.Add(1) {
+				lease, err := client.Acquire(context.Background(), name)
+				check(err)
+				check(lease.Release(context.Background()))
+			}
+		}()
+	}
+	time.Sleep(time.Duration(argument(3)) * time.Second)
+	pairs.Store(0)
+	start, used := time.Now(), cpuMicros()
+	time.Sleep(time.Duration(argument(4)) * time.Second)
+	count := float64(pairs.Load())
+	fmt.Println(count/time.Since(start).Seconds(), (cpuMicros()-used)/count, runtime.Version())
+	stopped.Store(true)
+	callers.Wait()
+}
+
+func cpuMicros() float64 {
+	var usage syscall.Rusage
+	check(syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
+	return float64(usage.Utime.Nano()+usage.Stime.Nano()) / 1e3
+}
+
+func argument(position int) int {
+	number, err := strconv.Atoi(os.Args[position])
+	check(err)
+	return number
+}
+
+func check(err error) {
 	if err != nil {
 		log.Fatal(err)
 	}
-	defer client.Close()
-	start := time.Now().Add(warmUp)
-	end := start.Add(time.Duration(*seconds) * time.Second)
-	counts := make(chan int)
-	for loop := range *loops {
-		go func() { counts <- countPairs(client, fmt.Sprint("pairs/go/", loop), start, end) }()
-	}
-	total := 0
-	for range *loops {
-		total += <-counts
-	}
-	fmt.Println(total / *seconds)
-}
-
-func countPairs(client *holdfast.Client, name string, start, end time.Time) (pairs int) {
-	for now := time.Now(); now.Before(end); now = time.Now() {
-		lease, err := client.Acquire(context.Background(), name)
-		if err == nil {
-			err = lease.Release(context.Background())
-		}
-		if err != nil {
-			log.Fatal(err)
-		}
-		if now.After(start) {
-			pairs++
-		}
-	}
-	return pairs
 }

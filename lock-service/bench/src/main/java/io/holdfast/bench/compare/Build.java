@@ -2,7 +2,6 @@ package io.holdfast.bench.compare;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +17,7 @@ import java.util.stream.Stream;
  */
 record Build(Path launcher, String version, String clientJars) {
   /** Builds the checkout and its class archive if necessary, so that no measurement includes it. */
-  static Build prepare(Path checkout) throws IOException, InterruptedException {
+  static Build prepare(Path checkout) throws IOException {
     Path launcher = checkout.toAbsolutePath().resolve("holdfast");
     if (!Files.isRegularFile(launcher) || !Files.isExecutable(launcher)) {
       throw new IOException(checkout + " is not a checkout of Holdfast: it has no ./holdfast");
@@ -48,16 +47,21 @@ record Build(Path launcher, String version, String clientJars) {
         clientJars + File.pathSeparator + classPath);
   }
 
-  private static String output(String... command) throws IOException, InterruptedException {
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    Process process = builder.start();
-    String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.waitFor() != 0) {
-      throw new IOException(
-          "'" + String.join(" ", command) + "' exited with " + process.exitValue());
-    }
-    return text.strip();
+  Path checkout() {
+    return launcher.resolveSibling(".").normalize();
+  }
+
+  /** Assembles a new installation below a directory, and returns its launcher. */
+  String install(Path directory) throws IOException {
+    // Each builds what is missing.
+    output(launcher.toString(), "chaos", "--help");
+    output(launcher.toString(), "check", "--help");
+    Path home = Files.createTempDirectory(directory, "installation-").resolve("holdfast");
+    output(launcher.resolveSibling("lock-service/dist/assemble").toString(), home.toString());
+    return home.resolve("bin/holdfast").toString();
+  }
+
+  private static String output(String... command) throws IOException {
+    return Child.output(List.of(command));
   }
 }

@@ -76,7 +76,7 @@ public final class CompareCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException {
     if (!ProcessCpu.isKnown()) {
       throw new IOException("CPU time is read from /proc, which this system does not have");
     }

@@ -114,6 +114,7 @@ record Contender(
   static final Contender BASELINE =
       of("baseline", "Baseline", FSYNC, HOLDFAST.factory, true, HOLDFAST.requirement);
 
+  static final Contender ETCD = parse("etcd");
   static final Contender REDIS_MEMORY = parse("redis-memory");
   static final Contender FIVE_PEERS =
       HOLDFAST.variant("5-peers", "5 peers", Setup.DEFAULT.withMembers(5));
@@ -167,6 +168,13 @@ record Contender(
         .toList();
   }
 
+  /** The systems that have a command line. */
+  static List<Contender> inCommands(boolean tls) {
+    return Stream.of(HOLDFAST, BASELINE, ETCD)
+        .map(it -> tls ? it.variant("tls", "TLS", Setup.DEFAULT.with(Trait.CLIENT_TLS)) : it)
+        .toList();
+  }
+
   static Contender withSessions(int count) {
     Setup setup = LARGE_STATE.withSettings("limit.sessions = " + (count + 1_000L));
     return HOLDFAST.variant("sessions", "many sessions", setup.withJvmOptions("-XX:+UseSerialGC"));
@@ -217,6 +225,7 @@ record Contender(
                 SHORT_TIMEOUTS,
                 List.of(BASELINE, FIVE_PEERS, LARGE, AGED, UNAGED),
                 DELAYED,
+                inCommands(/* tls= */ true),
                 inBursts(/* tls= */ false),
                 inBursts(/* tls= */ true)),
             IntStream.rangeClosed(ZonePlan.PEERS_MIN, ZonePlan.PEERS_MAX)

@@ -37,7 +37,7 @@ record FigureTables(Results results) {
         .orElse("-");
   }
 
-  private static String text(double value) {
+  static String text(double value) {
     return value >= 100 || value == Math.rint(value)
         ? ReportTable.whole(value)
         : ReportTable.decimal(value);

@@ -19,7 +19,7 @@ final class FileOptions {
   @Option(names = "--json", paramLabel = "FILE", description = "Write every round as JSON.")
   private @Nullable Path json;
 
-  @Option(names = "--markdown", paramLabel = "FILE", description = "Write the table as Markdown.")
+  @Option(names = "--markdown", paramLabel = "FILE", description = "Write a Markdown page.")
   private @Nullable Path markdown;
 
   @Option(
@@ -54,7 +54,7 @@ final class FileOptions {
       DurableFile.writeOutput(json, report.json());
     }
     if (markdown != null) {
-      DurableFile.writeOutput(markdown, report.markdown());
+      DurableFile.writeOutput(markdown, report.page());
     }
   }
 

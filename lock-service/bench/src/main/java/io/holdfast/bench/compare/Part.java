@@ -10,10 +10,13 @@ import java.util.stream.Collectors;
 enum Part {
   COLD,
   COLD_ARRIVALS,
+  LIGHT,
+  COMMANDS,
   THROUGHPUT,
   ARRIVALS,
   CACHED,
   CLIENTS,
+  LIBRARIES,
   PEERS,
   FAILOVER,
   RESTART,
@@ -26,9 +29,12 @@ enum Part {
   SCALE,
   LINKS;
 
-  /** These need a quiet machine, much memory or root, so {@code --full} leaves them out. */
+  /**
+   * These need a quiet machine, much memory, root or further programs, so {@code --full} leaves
+   * them out.
+   */
   static EnumSet<Part> onRequest() {
-    return EnumSet.of(BURST, AGEING, SCALE, LINKS);
+    return EnumSet.of(LIGHT, COMMANDS, LIBRARIES, BURST, AGEING, SCALE, LINKS);
   }
 
   static Part parse(String id) {
@@ -46,10 +52,11 @@ enum Part {
   List<String> onlyFor() {
     return switch (this) {
       case ZONES, BURST -> List.of("holdfast", "zookeeper", "etcd");
-      case AGEING, SCALE -> List.of("holdfast");
+      case COMMANDS, LIBRARIES, AGEING, SCALE -> List.of("holdfast");
       case LINKS -> List.of("holdfast", "holdfast-secured", "etcd");
       case COLD,
           COLD_ARRIVALS,
+          LIGHT,
           THROUGHPUT,
           ARRIVALS,
           CACHED,

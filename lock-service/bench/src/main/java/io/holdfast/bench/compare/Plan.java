@@ -1,7 +1,9 @@
 package io.holdfast.bench.compare;
 
 import io.holdfast.bench.worker.Setup;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -12,6 +14,7 @@ import java.util.stream.Stream;
  * @param heldLocks the points of the curve over the number of held locks, ascending
  * @param arrivals the arrival rates for a warm cluster
  * @param coldArrivals the arrival rates for a new cluster
+ * @param histories the folder whose files the part {@code commands} checks
  */
 record Plan(
     Set<Part> parts,
@@ -24,6 +27,7 @@ record Plan(
     BurstPlan bursts,
     Scale scale,
     List<Setup.LinkShape> links,
+    Optional<Path> histories,
     Trials trials,
     Timing timing) {
 

@@ -1,11 +1,14 @@
 package io.holdfast.bench.compare;
 
 import io.holdfast.bench.worker.Setup;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -36,7 +39,7 @@ final class PlanOptions {
   @Option(
       names = "--full",
       description =
-          "Measure all parts except ageing, scale and links; burst only if one of its options is given.")
+          "Measure all parts except light, commands, libraries, ageing, scale and links; burst only if one of its options is given.")
   private boolean full;
 
   @Option(
@@ -52,7 +55,7 @@ final class PlanOptions {
       paramLabel = "N",
       defaultValue = "3",
       description =
-          "New clusters for each load of 'cold' and 'cold-arrivals' (default: ${DEFAULT-VALUE}).")
+          "New clusters for each load of 'cold' and 'cold-arrivals', and new installations in 'commands' (default: ${DEFAULT-VALUE}).")
   private int starts;
 
   @Option(names = "--failovers", paramLabel = "N", description = "Sets both --kills and --stops.")
@@ -138,6 +141,12 @@ final class PlanOptions {
       description = "Delays each way in the part 'links', in ms (default: ${DEFAULT-VALUE}).")
   private List<Integer> linkDelays = new ArrayList<>();
 
+  @Option(
+      names = "--histories",
+      paramLabel = "DIR",
+      description = "The part 'commands' also times 'holdfast check' on all files of this folder.")
+  private @Nullable Path histories;
+
   Plan plan(SystemOptions systems, OptionCheck check) {
     check.requireAtLeast(0, "--starts", starts);
     check.requireAtLeast(0, "--failovers", Objects.requireNonNullElse(failOvers, 0));
@@ -153,6 +162,9 @@ final class PlanOptions {
         && !Collections.disjoint(chosen, List.of(Part.AGEING, Part.SCALE, Part.LINKS))) {
       throw check.refusal(
           "ageing, scale and links measure no --baseline; run them in its checkout");
+    }
+    if (histories != null && !(chosen.contains(Part.COMMANDS) && Files.isDirectory(histories))) {
+      throw check.refusal("--histories needs a folder, and commands in --parts");
     }
     // Without --full, --parts or --baseline, an optional part runs only if its option is given.
     boolean runsOptional = full || parts != null || systems.hasBaseline();
@@ -175,6 +187,7 @@ final class PlanOptions {
         bursts.plan(check),
         new Plan.Scale(scaleSessions, scaleLocks),
         links(check),
+        Optional.ofNullable(histories),
         new Plan.Trials(
             starts,
             trials("--kills", kills != null ? kills : failOvers, runsOptional ? KILLS : 0, check),

@@ -10,15 +10,18 @@ import java.util.Optional;
  * @param rivals folder of the other systems' modules
  */
 record Programs(Path rivals, Build ours, Optional<Build> baseline) {
+  Build buildOf(Contender contender) {
+    return contender.isOf(Contender.BASELINE) ? baseline.orElseThrow() : ours;
+  }
+
   /** The JVM options with which a worker finds its system. */
   List<String> workerOptions(Contender contender) {
     String classPath = contender.requirement().classPath(rivals);
-    if (contender.isOf(Contender.BASELINE)) {
-      return baseline.orElseThrow().workerOptions(classPath);
-    }
     // The links also need a script of the checkout, which they find beside its launcher.
-    return contender.isOf(Contender.HOLDFAST) || contender.setup().link() != null
-        ? ours.workerOptions(classPath)
+    return contender.isOf(Contender.HOLDFAST)
+            || contender.isOf(Contender.BASELINE)
+            || contender.setup().link() != null
+        ? buildOf(contender).workerOptions(classPath)
         : List.of("-cp", classPath);
   }
 }

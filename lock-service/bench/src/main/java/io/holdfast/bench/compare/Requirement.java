@@ -64,7 +64,7 @@ record Requirement(String program, String debianPackage, String module) {
     return rivals.resolve(module).resolve("target").resolve("lib");
   }
 
-  private static String placeOf(Class<?> type) {
+  static String placeOf(Class<?> type) {
     return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()))
         .toString();
   }

@@ -30,6 +30,8 @@ final class Results {
   private final Map<String, String> failures = new LinkedHashMap<>();
   private final Map<String, Map<Contender, List<Figure>>> figures = new LinkedHashMap<>();
 
+  private final Samples samples = new Samples();
+
   private record Cell(String system, String column) {}
 
   private record Outage(String system, Signal signal) {}
@@ -103,6 +105,10 @@ final class Results {
     return figures;
   }
 
+  Samples samples() {
+    return samples;
+  }
+
   void addFloor(Floor floor) {
     floors.add(floor);
   }
@@ -174,13 +180,11 @@ final class Results {
     return ratios.size() >= TELLING_ROUNDS_MIN && 8 * slower >= 7L * ratios.size();
   }
 
-  static OptionalDouble medianRatio(
-      List<Measured> ours, List<Measured> theirs, ToDoubleFunction<Measured> figure) {
+  static <T> OptionalDouble medianRatio(List<T> ours, List<T> theirs, ToDoubleFunction<T> figure) {
     return median(ratios(ours, theirs, figure));
   }
 
-  private static List<Double> ratios(
-      List<Measured> ours, List<Measured> theirs, ToDoubleFunction<Measured> figure) {
+  private static <T> List<Double> ratios(List<T> ours, List<T> theirs, ToDoubleFunction<T> figure) {
     List<Double> ratios = new ArrayList<>();
     for (int i = 0; i < Math.min(ours.size(), theirs.size()); i++) {
       ratios.add(figure.applyAsDouble(ours.get(i)) / figure.applyAsDouble(theirs.get(i)));

@@ -28,10 +28,13 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
         switch (part) {
           case COLD -> this::cold;
           case COLD_ARRIVALS -> this::coldArrivals;
+          case LIGHT -> this::light;
+          case COMMANDS -> this::commands;
           case THROUGHPUT -> this::throughput;
           case ARRIVALS -> this::arrivals;
           case CACHED -> this::cached;
           case CLIENTS -> () -> clientCurve(contenders);
+          case LIBRARIES -> this::libraries;
           case PEERS -> this::peers;
           case FAILOVER -> () -> failOver(failingOver());
           case RESTART -> this::restart;
@@ -76,6 +79,27 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
         }
       }
     }
+  }
+
+  private void light() {
+    contenders.forEach(turns::launch);
+    Light.measure(turns, contenders);
+    turns.stop(contenders);
+  }
+
+  private void commands() {
+    Commands commands = new Commands(turns, plan);
+    for (boolean tls : List.of(false, true)) {
+      commands.run(variants(Contender.inCommands(tls)), tls);
+    }
+  }
+
+  /** Neither etcd nor its Python client has a JIT to warm. */
+  private void libraries() throws IOException {
+    Libraries libraries = new Libraries(turns, plan.timing());
+    turns.start(variants(List.of(Contender.HOLDFAST, Contender.REDIS_MEMORY)));
+    turns.startForTrials(variants(List.of(Contender.ETCD)));
+    libraries.run();
   }
 
   private void arrivals() {

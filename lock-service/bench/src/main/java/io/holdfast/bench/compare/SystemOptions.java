@@ -51,7 +51,7 @@ final class SystemOptions {
   }
 
   /** Builds the checkouts if necessary. */
-  Programs programs() throws IOException, InterruptedException {
+  Programs programs() throws IOException {
     return new Programs(
         rivals,
         Build.prepare(checkout),

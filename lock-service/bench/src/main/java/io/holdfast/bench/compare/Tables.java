@@ -42,7 +42,8 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     return Stream.of(
             tables,
             new ZoneTables(results, plan.zones()).all().stream(),
-            new FigureTables(results).all().stream())
+            new FigureTables(results).all().stream(),
+            results.samples().tables().stream())
         .flatMap(Function.identity())
         .filter(table -> !table.isEmpty())
         .toList();

@@ -45,6 +45,14 @@ final class Turns implements AutoCloseable {
     this.progress = progress;
   }
 
+  Programs programs() {
+    return programs;
+  }
+
+  Path directory() {
+    return directory;
+  }
+
   /** Whether every system has done what it should. */
   boolean isClean() {
     return clean;
@@ -265,6 +273,23 @@ final class Turns implements AutoCloseable {
     launch(contender);
     figures(contender, table, order);
     stop(List.of(contender));
+  }
+
+  /** Adds one round to a row. */
+  void sample(Samples.Row row, List<Figure> figures) {
+    results.samples().add(row, figures);
+    List<String> values =
+        figures.stream().map(it -> it.measure() + " " + FigureTables.text(it.value())).toList();
+    tell("%s: %s, %s", row.load(), row.system(), String.join(", ", values));
+  }
+
+  /** For a load whose table has no place for errors, so that one fails the system. */
+  static Measured faultless(Measured measured) throws IOException {
+    Optional<String> complaint = Report.complaint(measured);
+    if (complaint.isPresent()) {
+      throw new IOException(complaint.get());
+    }
+    return measured;
   }
 
   void floor() throws IOException {

@@ -73,10 +73,20 @@ final class WorkerProcess implements AutoCloseable {
   }
 
   /** Waits until the worker has carried an order out, and returns its answer. */
-  @SuppressWarnings("unchecked") // The worker answers with what the order returned.
   <A> A ask(Order<A> order) throws IOException {
+    return begin(order).await();
+  }
+
+  /** The answer to an order that has begun. */
+  interface Pending<A> {
+    A await() throws IOException;
+  }
+
+  /** The answer must be awaited before the next order. */
+  @SuppressWarnings("unchecked") // The worker answers with what the order returned.
+  <A> Pending<A> begin(Order<A> order) throws IOException {
     Orders.write(process.getOutputStream(), order);
-    return (A) answer();
+    return () -> (A) answer();
   }
 
   /** Records a short history of one lock. */

@@ -1,6 +1,7 @@
 package io.holdfast.bench.holdfast;
 
 import io.holdfast.api.LeaderHint;
+import io.holdfast.bench.worker.Access;
 import io.holdfast.bench.worker.DelayProxy;
 import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
@@ -175,6 +176,12 @@ public final class Holdfast implements LockSystem {
     List<String> used =
         setup.has(Setup.Trait.IN_ZONES) ? List.of(leaderAddress()) : clientAddresses();
     return new HoldfastClients(used, Math.min(count, CONNECTIONS_MAX));
+  }
+
+  @Override
+  public Access access() throws InterruptedException {
+    List<String> addresses = clientAddresses();
+    return Access.of(addresses, addresses.indexOf(leaderAddress()), application.caFile());
   }
 
   private String leaderAddress() throws InterruptedException {

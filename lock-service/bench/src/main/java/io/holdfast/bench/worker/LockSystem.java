@@ -80,6 +80,11 @@ public interface LockSystem extends AutoCloseable {
     throw new UnsupportedOperationException("no fail-over of its own");
   }
 
+  /** For clients in other processes. */
+  default Access access() throws Exception {
+    throw new UnsupportedOperationException("this system has no clients in other processes");
+  }
+
   /** The work under a lock. */
   interface Job {
     void run() throws InterruptedException;

@@ -95,10 +95,11 @@ class PlanTest {
   void burstsRunOnlyOnRequest() {
     assertThat(plan().parts()).doesNotContain(Part.BURST);
     assertThat(plan("--full").parts())
-        .hasSize(Part.values().length - 4)
-        .doesNotContain(Part.BURST, Part.AGEING, Part.SCALE, Part.LINKS);
+        .hasSize(Part.values().length - 7)
+        .doesNotContain(Part.BURST, Part.AGEING, Part.SCALE, Part.LINKS)
+        .doesNotContain(Part.LIGHT, Part.COMMANDS, Part.LIBRARIES);
     assertThat(plan("--full", "--bursts", "1").parts())
-        .hasSize(Part.values().length - 3)
+        .hasSize(Part.values().length - 6)
         .contains(Part.BURST);
     assertThat(plan("--baseline", "other", "--bursts", "5").parts())
         .contains(Part.BURST, Part.COLD);
@@ -114,6 +115,14 @@ class PlanTest {
         .hasMessageContaining("need burst in --parts");
     assertThatThrownBy(() -> plan("--parts", "burst", "--systems", "hazelcast"))
         .hasMessageContaining("burst needs holdfast, zookeeper or etcd");
+  }
+
+  @Test
+  void historiesNeedAFolderAndThePartThatChecksThem() {
+    assertThat(plan("--parts", "commands", "--histories", ".").histories()).isPresent();
+    assertThatThrownBy(() -> plan("--histories", ".")).hasMessageContaining("commands in --parts");
+    assertThatThrownBy(() -> plan("--parts", "commands", "--histories", "pom.xml"))
+        .hasMessageContaining("--histories needs a folder");
   }
 
   @Test

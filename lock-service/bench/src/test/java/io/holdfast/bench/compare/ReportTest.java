@@ -41,6 +41,7 @@ class ReportTest {
               PlanTest.plan().bursts(),
               PlanTest.plan().scale(),
               PlanTest.plan().links(),
+              PlanTest.plan().histories(),
               new Plan.Trials(1, 1, 1, 1),
               new Plan.Timing(2, 1, 0, 1, 1, 60)));
 

@@ -10,6 +10,7 @@ import io.etcd.jetcd.maintenance.StatusResponse;
 import io.etcd.jetcd.support.CloseableClient;
 import io.etcd.jetcd.support.Observers;
 import io.holdfast.bench.driver.DriverClient;
+import io.holdfast.bench.worker.Access;
 import io.holdfast.bench.worker.DelayProxy;
 import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
@@ -168,6 +169,13 @@ public record Etcd(
     List<Integer> used =
         delays.isPresent() ? List.of(leader()) : IntStream.range(0, size()).boxed().toList();
     return new EtcdClients(Math.min(count, CONNECTIONS_MAX), used);
+  }
+
+  @Override
+  public Access access() throws Exception {
+    List<String> addresses =
+        IntStream.range(0, size()).mapToObj(it -> Members.HOST + ":" + ports.get(it * 2)).toList();
+    return Access.of(addresses, leader(), tls.map(ServerCertificate::certificate));
   }
 
   /** Revoking the lease releases the lock, and fails if the lease has expired. */

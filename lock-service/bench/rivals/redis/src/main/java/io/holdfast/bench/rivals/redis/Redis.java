@@ -1,6 +1,7 @@
 package io.holdfast.bench.rivals.redis;
 
 import io.holdfast.bench.driver.DriverClient;
+import io.holdfast.bench.worker.Access;
 import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.MemberProcesses;
@@ -95,6 +96,11 @@ public record Redis(Members members, List<Integer> ports, boolean durable)
     Config config = new Config();
     config.useSingleServer().setAddress("redis://" + Members.HOST + ":" + ports.get(0));
     return new RedissonClients(Redisson.create(config));
+  }
+
+  @Override
+  public Access access() {
+    return new Access(List.of(Members.HOST + ":" + ports.get(0)), null);
   }
 
   /** One Redisson for all: it has a pool of connections itself. */
