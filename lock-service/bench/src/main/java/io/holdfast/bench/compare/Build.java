@@ -51,14 +51,18 @@ record Build(Path launcher, String version, String clientJars) {
     return launcher.resolveSibling(".").normalize();
   }
 
-  /** Assembles a new installation below a directory, and returns its launcher. */
+  /** Builds the release that {@link #install} copies. */
+  void buildRelease() throws IOException {
+    output(launcher.resolveSibling("lock-service/dist/build").toString());
+  }
+
+  /** Makes a new installation below a directory, and returns its launcher. */
   String install(Path directory) throws IOException {
-    // Each builds what is missing.
-    output(launcher.toString(), "chaos", "--help");
-    output(launcher.toString(), "check", "--help");
-    Path home = Files.createTempDirectory(directory, "installation-").resolve("holdfast");
-    output(launcher.resolveSibling("lock-service/dist/assemble").toString(), home.toString());
-    return home.resolve("bin/holdfast").toString();
+    Path release = launcher.resolveSibling("lock-service/dist/target/holdfast");
+    Path parent = Files.createTempDirectory(directory, "installation-");
+    // As when the archive is unpacked, the files keep their times, which class archives record.
+    output("cp", "-a", release.toString(), parent.toString());
+    return parent.resolve("holdfast/bin/holdfast").toString();
   }
 
   private static String output(String... command) throws IOException {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The part {@code commands}: short processes, from their start to their exit. */
@@ -52,12 +53,17 @@ final class Commands {
   private final Plan plan;
   private final Map<Build, String> launchers = new HashMap<>();
 
-  Commands(Turns turns, Plan plan) {
+  /** Installs each build. */
+  Commands(Turns turns, Plan plan) throws IOException {
     this.turns = turns;
     this.plan = plan;
+    for (Build build : turns.programs().builds()) {
+      build.buildRelease();
+      launchers.put(build, build.install(turns.directory()));
+    }
   }
 
-  /** The systems run only meanwhile. The first round makes class archives, and is not counted. */
+  /** The systems run only meanwhile. The first round fills the caches, and is not counted. */
   void run(List<Contender> systems, boolean tls) {
     List<Task> tasks = new ArrayList<>(List.of(Task.LOCK, Task.ONCE, Task.STATUS));
     if (!tls) {
@@ -114,10 +120,10 @@ final class Commands {
 
   private List<String> holdfast(Contender system, Task task, int round) throws IOException {
     Build build = turns.programs().buildOf(system);
-    if (!launchers.containsKey(build)) {
-      launchers.put(build, build.install(turns.directory()));
-    }
-    String launcher = task == Task.FIRST ? build.install(turns.directory()) : launchers.get(build);
+    String launcher =
+        task == Task.FIRST
+            ? build.install(turns.directory())
+            : Objects.requireNonNull(launchers.get(build));
     return switch (task) {
       case LOCK, FIRST -> List.of(launcher, "lock", "compare/command", "--", "true");
       case ONCE -> List.of(launcher, "once", "compare/job/" + round, "--every", "1h", "--", "true");

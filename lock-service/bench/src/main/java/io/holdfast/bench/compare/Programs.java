@@ -3,6 +3,7 @@ package io.holdfast.bench.compare;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Where the code of the compared systems is.
@@ -10,6 +11,10 @@ import java.util.Optional;
  * @param rivals folder of the other systems' modules
  */
 record Programs(Path rivals, Build ours, Optional<Build> baseline) {
+  List<Build> builds() {
+    return Stream.concat(Stream.of(ours), baseline.stream()).toList();
+  }
+
   Build buildOf(Contender contender) {
     return contender.isOf(Contender.BASELINE) ? baseline.orElseThrow() : ours;
   }

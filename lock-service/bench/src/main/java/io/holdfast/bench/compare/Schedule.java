@@ -87,7 +87,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
     turns.stop(contenders);
   }
 
-  private void commands() {
+  private void commands() throws IOException {
     Commands commands = new Commands(turns, plan);
     for (boolean tls : List.of(false, true)) {
       commands.run(variants(Contender.inCommands(tls)), tls);
