@@ -247,6 +247,15 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
 
   /** Its client was told that it does not have the lock. */
   public void refused(Attempt attempt) {
+    refused(attempt, it -> it.fail(attempt.process, null, world.now()));
+  }
+
+  /** The same at a limit, which does not say whether the lock was free. */
+  public void refusedAtLimit(Attempt attempt) {
+    refused(attempt, it -> it.notDone(attempt.process, world.now()));
+  }
+
+  private void refused(Attempt attempt, Consumer<HistoryBuilder> result) {
     mix(attempt.process, 3);
     attempt.unwanted = true;
     world.note(attempt.host.name(), () -> attempt.owner() + " is refused");
@@ -258,7 +267,7 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
           "history", attempt.owner() + " was refused " + attempt.lock + ", which it holds");
     }
     attempt.state = Attempt.State.REFUSED;
-    note(attempt.lock, it -> it.fail(attempt.process, null, world.now()));
+    note(attempt.lock, result);
   }
 
   /** The client does not know the outcome. The operation stays open until the log shows it. */

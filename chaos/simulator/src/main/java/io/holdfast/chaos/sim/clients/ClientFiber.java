@@ -9,6 +9,7 @@ import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.client.AcquireTimeoutException;
 import io.holdfast.client.DistributedLock;
 import io.holdfast.client.Lease;
+import io.holdfast.client.LimitExceededException;
 import io.holdfast.client.Session;
 import io.holdfast.raft.sim.SimWorld;
 import java.time.Duration;
@@ -131,6 +132,8 @@ final class ClientFiber extends Fiber {
     if (failure != null) {
       if (failure instanceof AcquireTimeoutException) {
         history.refused(attempt);
+      } else if (failure instanceof LimitExceededException) {
+        history.refusedAtLimit(attempt);
       } else {
         history.unknown(attempt);
       }
