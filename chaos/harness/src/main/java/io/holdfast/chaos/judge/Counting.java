@@ -76,6 +76,7 @@ public final class Counting {
         .filter(it -> it.error() != null)
         .forEach(it -> lacks.add("the fault " + it.nemesis() + " failed: " + it.error()));
     RunFact.UNPROVEN.in(run.record()).ifPresent(lacks::add);
+    RunFact.UNEXPLAINED_EXITS.in(run.record()).ifPresent(lacks::add);
     return Check.Result.lacking(lacks);
   }
 

@@ -60,8 +60,8 @@ public interface Nemesis {
   }
 
   /**
-   * Whether its author has said which servers it may end. If not, the exit of any server during the
-   * fault is a warning instead of a violation.
+   * Whether its author has said which servers it may end. If not, the exit of a server that the
+   * fault did not hit makes the run unknown instead of invalid.
    */
   default boolean declaresExits() {
     return true;

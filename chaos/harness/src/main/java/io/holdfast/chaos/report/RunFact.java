@@ -13,7 +13,9 @@ public enum RunFact {
   /** Why a run on real peers has no contended holds. */
   NO_HOLDS("no contended holds"),
   /** Why releases or renewals were not seen to work. */
-  UNPROVEN("Not seen to work");
+  UNPROVEN("Not seen to work"),
+  /** Why the exit of a server is neither excused nor a violation. */
+  UNEXPLAINED_EXITS("Unexplained exits");
 
   private final String storedName;
 

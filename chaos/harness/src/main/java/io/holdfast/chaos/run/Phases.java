@@ -386,6 +386,7 @@ final class Phases {
       facts.add(new Fact(ShapeCounts.SELECTED, String.join(", ", shapes)));
     }
     facts.add(recovery.exits().fact());
+    recovery.exits().unexplained().ifPresent(facts::add);
     recovery.restarts().ifPresent(facts::add);
     RunClock.Stop stop = clock.stop().getNow(null);
     if (stop != null) {

@@ -4,6 +4,7 @@ import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.report.Captions;
+import io.holdfast.chaos.report.RunFact;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.pages.Html;
@@ -11,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -19,8 +22,8 @@ import java.util.function.Supplier;
 
 /**
  * The server processes that ended although the harness did not end them. Each is a violation,
- * unless a fault that may end servers hit that peer, the system ends by design, or a fault does not
- * say which servers it ends. Thread-safe.
+ * unless a fault that may end servers hit that peer, or the system ends by design. Under a fault
+ * that does not say which servers it ends, any other exit makes the run unknown. Thread-safe.
  *
  * <p>A {@code Nemesis} hits the peers that it reserves or passes to {@code Targets.endanger}, and
  * otherwise all. In a container whose server is not process 1, the process that listens on the port
@@ -46,8 +49,9 @@ final class ServerExits {
   private static final int LISTED_PER_PEER_MAX = 3;
 
   private static final String UNDECLARED =
-      "under NAME, which hit another peer (warning: this may hide a crash; name NAME in \"mayExit\""
-          + " if it may end any server, or give it \"endsServers\": true if only the one that it hits)";
+      "a server that NAME did not hit ended under it, which may be a crash; name NAME in"
+          + " \"mayExit\" if it may end any server, or give it \"endsServers\": true if only the one"
+          + " that it hits";
 
   /** The time of one fault. */
   final class Window {
@@ -75,6 +79,9 @@ final class ServerExits {
   private final Progress progress;
   private final List<Window> windows = new ArrayList<>();
   private final List<Finding> violations = new ArrayList<>();
+
+  /** The faults that do not say whether they can have caused an exit. */
+  private final Set<String> undeclared = new TreeSet<>();
 
   /** By peer and excuse. */
   private final Map<String, Integer> counts = new TreeMap<>();
@@ -154,11 +161,13 @@ final class ServerExits {
       excuse = Optional.of("by design");
     }
     if (excuse.isEmpty()) {
-      excuse =
+      Optional<String> fault =
           met.stream()
               .filter(it -> !it.nemesis.declaresExits())
               .findFirst()
-              .map(it -> UNDECLARED.replace("NAME", it.nemesis.name()));
+              .map(it -> it.nemesis.name());
+      fault.ifPresent(undeclared::add);
+      excuse = fault.map(name -> "under " + name + ", which hit another peer");
     }
     int count = counts.merge("peer " + peer + " " + excuse.orElse("by itself"), 1, Integer::sum);
     String what = "peer " + peer + " ended " + excuse.orElse("by itself");
@@ -185,6 +194,14 @@ final class ServerExits {
 
   synchronized List<Finding> violations() {
     return List.copyOf(violations);
+  }
+
+  /** Why the exits allow no verdict; empty if they do. */
+  synchronized Optional<Fact> unexplained() {
+    List<String> why = undeclared.stream().map(name -> UNDECLARED.replace("NAME", name)).toList();
+    return why.isEmpty()
+        ? Optional.empty()
+        : Optional.of(RunFact.UNEXPLAINED_EXITS.of(String.join("; ", why)));
   }
 
   synchronized Fact fact() {

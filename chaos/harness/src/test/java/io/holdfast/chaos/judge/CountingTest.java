@@ -128,6 +128,16 @@ class CountingTest extends WrittenRun {
   }
 
   @Test
+  void unexplainedExitMakesTheRunUnknown() throws IOException {
+    grants(0, 1_000);
+    hold("0", 2, 3);
+    facts = List.of(facts.get(0), RunFact.UNEXPLAINED_EXITS.of("a server ended"));
+
+    assertThat(judged().conclusion()).isEqualTo("unknown");
+    assertThat(judged().reasons()).containsExactly("a server ended");
+  }
+
+  @Test
   void checkThatThrowsIsUnknownBesideTheOthersResults() throws IOException {
     hold("0", 1, 3);
     grants(2_000, 3_000);

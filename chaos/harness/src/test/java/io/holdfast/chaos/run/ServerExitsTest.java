@@ -69,14 +69,19 @@ class ServerExitsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'', 1, 'which may end a server', 0",
-    "'', 2, 'warning: this may hide a crash; name own in \"mayExit\"', 0",
-    "', \"endsServers\": true', 1, 'which may end a server', 0",
-    "', \"endsServers\": true', 2, by itself, 1",
-    "', \"endsServers\": false', 1, by itself, 1"
+    "'', 1, 'which may end a server', 0, false",
+    "'', 2, 'under own, which hit another peer', 0, true",
+    "', \"endsServers\": true', 1, 'which may end a server', 0, false",
+    "', \"endsServers\": true', 2, by itself, 1, false",
+    "', \"endsServers\": false', 1, by itself, 1, false"
   })
-  void ownFaultThatDeclaresNothingExcusesEveryExitWithAWarning(
-      String declared, int peer, String cause, int violations, @TempDir Path folder)
+  void ownFaultThatDeclaresNothingLeavesTheExitOfAnotherPeerUnexplained(
+      String declared,
+      int peer,
+      String cause,
+      int violations,
+      boolean unexplained,
+      @TempDir Path folder)
       throws IOException {
     String descriptor =
         """
@@ -90,6 +95,9 @@ class ServerExitsTest {
 
     assertThat(exits.fact().value()).contains(cause);
     assertThat(exits.violations()).hasSize(violations);
+    assertThat(exits.unexplained().stream())
+        .hasSize(unexplained ? 1 : 0)
+        .allMatch(it -> it.value().contains("name own in \"mayExit\""));
   }
 
   @Test
