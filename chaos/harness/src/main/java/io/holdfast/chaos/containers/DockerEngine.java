@@ -13,8 +13,6 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -155,18 +153,14 @@ final class DockerEngine {
         : Optional.of(host);
   }
 
-  /** Where to publish a port without authentication: on all interfaces only of a remote engine. */
-  Ports.Binding narrowestBinding() throws IOException {
-    String host = remoteHost().orElse(LOOPBACK);
-    // A container with the engine's socket reaches the engine's machine at a network's gateway.
-    boolean isLocal =
-        host.equals(LOOPBACK)
-            || client.listNetworksCmd().exec().stream()
-                .map(network -> network.getIpam().getConfig())
-                .filter(Objects::nonNull)
-                .flatMap(List::stream)
-                .anyMatch(subnet -> host.equals(subnet.getGateway()));
-    return isLocal ? Ports.Binding.bindIp(host) : Ports.Binding.empty();
+  /**
+   * Publishes a port, which may have no authentication, only on the address that clients dial.
+   *
+   * @param remoteHost as {@link #remoteHost}
+   */
+  static Ports.Binding narrowestBinding(Optional<String> remoteHost) throws IOException {
+    return Ports.Binding.bindIp(
+        InetAddress.getByName(remoteHost.orElse(LOOPBACK)).getHostAddress());
   }
 
   static boolean isRootless(Info info) {

@@ -96,7 +96,9 @@ public final class PeerContainers {
       throws IOException, InterruptedException {
     makeVolumes(engine.client(), plan);
     PortBinding published =
-        new PortBinding(engine.narrowestBinding(), ExposedPort.tcp(plan.clientPort()));
+        new PortBinding(
+            DockerEngine.narrowestBinding(DockerEngine.remoteHost()),
+            ExposedPort.tcp(plan.clientPort()));
     GenericContainer<?> holder =
         idle(Images.tools())
             .withCommand("sleep", "infinity")
