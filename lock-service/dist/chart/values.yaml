@@ -60,7 +60,8 @@ tls:
   secretName: ""
 
 # TLS between the peers: a secret with peer.p12, peers-ca.p12 and password (docs/security.md). Without one no stranger
-# may reach the pods; the network policy below sees to that where the network enforces it.
+# may reach the pods; the network policy below sees to that where the network enforces it. With authentication, the
+# chart needs this secret or 'peer.trust-network: true' in config.
 peerTls:
   secretName: ""
 

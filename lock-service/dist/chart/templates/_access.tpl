@@ -12,6 +12,11 @@ flattened 'config' as "config". Earlier charts know all these values, so they ca
 {{- else if not (or $enabled (and $values.networkPolicy.enabled $values.networkPolicy.clients)) }}
   {{- fail "Every program that reaches the client port would be an administrator. Set auth.secretName, or list the clients in networkPolicy.clients (with networkPolicy.enabled), or accept it with --set config.auth.enabled=false" }}
 {{- end }}
+{{- $authenticates := or $values.auth.secretName (eq $enabled "true") (eq (get .config "tls.client-certificates") "required") }}
+{{- $peersAreKnown := or $values.peerTls.secretName (eq (get .config "peer-tls.enabled") "true") (eq (get .config "peer.trust-network") "true") }}
+{{- if and $authenticates (not $peersAreKnown) }}
+  {{- fail "Every program that reaches the peer port could bypass authentication. Set peerTls.secretName, or add --set config.peer.trust-network=true if your network enforces the network policy or is trusted" }}
+{{- end }}
 {{- end }}
 
 {{- define "holdfast.monitoringToken" }}

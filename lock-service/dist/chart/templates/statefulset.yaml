@@ -131,7 +131,7 @@ spec:
             - --set=peer-tls.enabled=true
             - --set=peer-tls.key-store-file=/etc/holdfast/peer-tls/peer.p12
             - --set=peer-tls.trust-store-file=/etc/holdfast/peer-tls/peers-ca.p12
-            {{- else }}
+            {{- else if not (hasKey $config "peer.trust-network") }}
             - --set=peer.trust-network=true
             {{- end }}
             {{- if .Values.auth.secretName }}

@@ -97,6 +97,7 @@ class ChartTest {
                 .set("monitoring.dashboard", "true")
                 .set("monitoring.documents", "https://example.org/")
                 .set("monitoring.tokenSecretName", "prometheus")
+                .set("config.peer.trust-network", "true")
                 .set("tls.secretName", "tls")
                 .set("auth.secretName", "principals"));
 
@@ -181,7 +182,7 @@ class ChartTest {
 
   @ParameterizedTest
   @CsvSource({
-    "auth.secretName=principals, true",
+    "auth.secretName=principals peerTls.secretName=peers, true",
     "networkPolicy.clients[0].ipBlock.cidr=10.0.0.0/8, false",
     "config.auth.enabled=false, false",
     "config.auth\\.enabled=false networkPolicy.enabled=false, false"
@@ -198,11 +199,28 @@ class ChartTest {
     "tls.secretName=tls, would be an administrator",
     "networkPolicy.clients[0].ipBlock.cidr=10.0.0.0/8 networkPolicy.enabled=false, would be an administrator",
     "auth.secretName=a config.auth.enabled=false, would turn off the authentication",
-    "auth.secretName=a monitoring.serviceMonitor=true, monitoring.tokenSecretName",
-    "auth.secretName=a monitoring.serviceMonitor=true monitoring.tokenSecretName=a, a token of its own"
+    "auth.secretName=a, could bypass authentication",
+    "auth.secretName=a config.peer.trust-network=false, could bypass authentication",
+    "config.auth.enabled=true, could bypass authentication",
+    "config.auth.enabled=false config.tls.client-certificates=required, could bypass authentication",
+    "auth.secretName=a peerTls.secretName=b monitoring.serviceMonitor=true, monitoring.tokenSecretName",
+    "auth.secretName=a peerTls.secretName=b monitoring.serviceMonitor=true monitoring.tokenSecretName=a, a token of its own"
   })
   void nobodyBecomesAnAdministratorByDefault(String values, String refusal) {
     assertThatThrownBy(withOnly(values)::call).hasMessageContaining(refusal);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "auth.secretName=a config.peer.trust-network=true, 1",
+    "auth.secretName=a config.peer\\.trust-network=true, 1",
+    "auth.secretName=a peerTls.secretName=b, 0",
+    "config.auth.enabled=false, 1"
+  })
+  void thePeerTrustsTheNetworkOnlyWithoutPeerTls(String values, int times) throws IOException {
+    assertThat(peer(objects(withOnly(values))).getArgs())
+        .filteredOn("--set=peer.trust-network=true"::equals)
+        .hasSize(times);
   }
 
   @Test
