@@ -69,6 +69,34 @@ class SinglePeerTest {
   }
 
   @Test
+  void aStoreIsRefusedAndKeptWhileARestoredOneIsBelowIt() throws Exception {
+    long old = tokenFrom("data");
+    assertThat(restore("data/restore-1", "--no-backup", "--cluster-id=new"))
+        .as("%s", said)
+        .isZero();
+    long restored = tokenFrom("data/restore-1", "cluster.id=new");
+
+    assertThatThrownBy(() -> tokenFrom("data", "data.heal=true"))
+        .isInstanceOf(StorageException.class)
+        .hasMessageContaining(
+            folder.resolve("data/restore-1") + " holds the later cluster \"new\"");
+
+    assertThat(tokenFrom("data/restore-1", "cluster.id=new")).isEqualTo(restored + 1);
+    Files.move(folder.resolve("data/restore-1"), folder.resolve("elsewhere"));
+    assertThat(tokenFrom("data")).isEqualTo(old + 1);
+  }
+
+  @Test
+  void anEarlierStoreBelowARestoredOneDoesNotStopIt() throws Exception {
+    assertThat(restore("old", "--no-backup", "--cluster-id=old")).as("%s", said).isZero();
+    long old = tokenFrom("old", "cluster.id=old");
+    assertThat(restore("data", "--no-backup")).as("%s", said).isZero();
+    Files.move(folder.resolve("old"), folder.resolve("data/old"));
+
+    assertThat(tokenFrom("data")).isGreaterThan(old);
+  }
+
+  @Test
   void aRestoreNeedsEitherAFileOrTheFlag() {
     assertThat(restore("data")).isEqualTo(ExitCodes.USAGE);
     assertThat(restore("data", "--no-backup", "file")).isEqualTo(ExitCodes.USAGE);

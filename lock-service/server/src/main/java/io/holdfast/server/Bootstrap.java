@@ -71,7 +71,8 @@ record Bootstrap(BootstrapMode mode, boolean joins, Optional<String> refusal) {
     return Stream.concat(Stream.ofNullable(directory.getParent()), children(directory).stream());
   }
 
-  private static List<Path> children(Path directory) {
+  /** The directories directly below a {@code data.dir} that may hold another store. */
+  static List<Path> children(Path directory) {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries
           .filter(entry -> Files.isDirectory(entry) && !entry.endsWith(DevelopmentNode.NAME))
