@@ -190,6 +190,18 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
+   * As {@link #requireValid}, but a close that has only told {@linkplain #scoped scoped} work to
+   * stop is no loss. For frameworks that commit work which has already ended.
+   *
+   * @throws LeaseLostException unless the lock is certainly held now
+   */
+  public void requireHeld() {
+    if (!stands()) {
+      throw lost();
+    }
+  }
+
+  /**
    * Another lease of the same hold, for another user in this client. The lock is free when each of
    * them has released its lease.
    *

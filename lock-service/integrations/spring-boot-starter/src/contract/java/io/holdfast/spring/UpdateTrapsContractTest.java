@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.springframework.transaction.support.AbstractPlatformTransactionManager.SYNCHRONIZATION_ALWAYS;
 import static org.springframework.transaction.support.AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER;
 
@@ -14,6 +15,7 @@ import io.holdfast.client.JobRun;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.PeriodLock;
+import io.holdfast.client.Session;
 import io.holdfast.testing.InMemoryHoldfast;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -378,7 +380,8 @@ class UpdateTrapsContractTest {
   @Test
   void aMaximumHoldThatEndsBeforeTheCommitLeavesTheLockKept() {
     DistributedLock job = client.lock("a").maxHold(Duration.ofSeconds(1)).keepFor(Duration.ofHours(1));
-    inTransaction(() -> assertThatCode(() -> job.run(lease -> {})).doesNotThrowAnyException(), () -> holdfast.advance(Duration.ofSeconds(2)));
+    Runnable run = () -> assertThatCode(() -> job.run(lease -> {})).doesNotThrowAnyException();
+    assertThatThrownBy(() -> inTransaction(run, () -> holdfast.advance(Duration.ofSeconds(2)))).isInstanceOf(LeaseLostException.class);
     holdfast.advance(Duration.ofMinutes(59));
     assertThat(isTaken("a")).isTrue();
     holdfast.advance(Duration.ofMinutes(2));
@@ -393,14 +396,30 @@ class UpdateTrapsContractTest {
   }
 
   @Test
-  void aMaximumHoldThatEndsAfterTheWorkDoesNotRollBack() {
-    inTransaction(
-        under(client.lock("a").maxHold(Duration.ofSeconds(1))::acquire, () -> account().balance++),
-        () -> holdfast.advance(Duration.ofSeconds(2)),
-        use("plain"),
-        taken("a", true));
+  void aLockThatIsLostBeforeTheCommitLosesNoUpdateOfTheNextHolder() {
+    Runnable update = under(client.lock("a").maxHold(Duration.ofSeconds(1))::acquire, () -> account().balance++);
+    Runnable ofRival = under(() -> rival.lock("a").acquire(Duration.ZERO), () -> with(JpaTransactionManager.class, Propagation.REQUIRES_NEW, () -> account().balance += 10));
+    Throwable thrown = catchThrowable(() -> inTransaction(update, () -> holdfast.advance(Duration.ofSeconds(2)), ofRival, use("plain"), taken("a", true)));
+    assertThat(account().balance).isEqualTo(10);
+    assertThat(thrown).isInstanceOf(LeaseLostException.class);
+    assertThat(isTaken("a")).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "annotation"})
+  void aReusedHoldThatIsLostRollsBackATransactionThatWasSuspendedWhenItWasTaken(String kind) {
+    Runnable inNew = () -> with(JpaTransactionManager.class, Propagation.REQUIRES_NEW, use(kind));
+    Runnable inner = () -> with(DataSourceTransactionManager.class, Propagation.REQUIRED, inNew, use("plain"));
+    Runnable force = () -> assertThatCode(() -> rival.forceRelease("a")).doesNotThrowAnyException();
+    assertThatThrownBy(() -> inTransaction(inner, force)).isInstanceOf(LeaseLostException.class);
+  }
+
+  @Test
+  void aSessionThatIsClosedBeforeTheCommitKeepsItsLockAndCommits() throws Exception {
+    Session session = client.newSession();
+    inTransaction(under(session.lock("a")::acquire, () -> account().balance++), session::close, taken("a", true));
     assertThat(account().balance).isEqualTo(1);
-    assertThat(log.lines()).anyMatch(line -> line.contains("ended without its lock"));
+    assertThat(isTaken("a")).isFalse();
   }
 
   @Test

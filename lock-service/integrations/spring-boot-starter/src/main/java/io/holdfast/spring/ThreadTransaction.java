@@ -7,20 +7,21 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Keeps a hold until one transaction of the thread has ended. Not a record: Spring would drop an
- * equal one, which then never leaves the hold. Needs spring-tx.
+ * Keeps a hold until one transaction of the thread has ended, and rolls that back if a lock is lost
+ * before the commit, which could overwrite the next holder's update. Not a record: Spring would
+ * drop an equal one, which then never leaves the hold. Needs spring-tx.
  */
 final class ThreadTransaction extends UndoWatch {
   private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
 
   private final Hold hold;
 
-  /** Whether a lost lease rolls the transaction back, and a rollback fails the hold's call. */
-  private final boolean guardsCommit;
+  /** Whether it is part of the hold's call, which a closing client stops and a rollback fails. */
+  private final boolean isOfCall;
 
-  private ThreadTransaction(Hold hold, boolean guardsCommit) {
+  private ThreadTransaction(Hold hold, boolean isOfCall) {
     this.hold = hold;
-    this.guardsCommit = guardsCommit;
+    this.isOfCall = isOfCall;
   }
 
   /** Keeps the hold of a guarded method until the thread's active transactions have ended. */
@@ -32,8 +33,7 @@ final class ThreadTransaction extends UndoWatch {
 
   /**
    * Keeps the lock of a lease that the application has acquired itself, until the thread's active
-   * transactions that can write have ended. A loss does not roll them back: the application may
-   * have been told that its work succeeded, and have made a payment.
+   * transactions that can write have ended.
    */
   static void enlist(Lease lease) {
     List<OpenTransactions.Active> writing = writing(OpenTransactions.active());
@@ -61,27 +61,29 @@ final class ThreadTransaction extends UndoWatch {
   }
 
   private static boolean enlist(
-      Hold hold, List<OpenTransactions.Active> transactions, boolean guardsCommit) {
+      Hold hold, List<OpenTransactions.Active> transactions, boolean isOfCall) {
     for (OpenTransactions.Active transaction : transactions) {
       if (!hold.retain()) {
         return false;
       }
-      transaction.register().accept(new ThreadTransaction(hold, guardsCommit));
+      transaction.register().accept(new ThreadTransaction(hold, isOfCall));
     }
     return !transactions.isEmpty();
   }
 
   @Override
   public void beforeCommit(boolean readOnly) {
-    if (guardsCommit) {
+    if (isOfCall) {
       hold.requireValid();
+    } else {
+      hold.leases().stream().filter(it -> !it.isReleased()).forEach(Lease::requireHeld);
     }
   }
 
   /** Inside the guard it is the method's own transaction, and the call's outcome counts. */
   @Override
   void undone() {
-    if (!guardsCommit) {
+    if (!isOfCall) {
       return;
     }
     hold.undone();
