@@ -101,6 +101,18 @@ class EmbeddedPeerTest {
   }
 
   @Test
+  void tokensStillRiseAfterTheLossOfTheDirectory() throws Exception {
+    EmbeddedPeer first = start(singleNode());
+    first.awaitReady();
+    long token = first.client().lock("a").acquire().token();
+    first.close();
+
+    EmbeddedPeer empty = start(singleNode().directory(directory.resolve("empty")));
+    empty.awaitReady();
+    assertThat(empty.client().lock("a").acquire().token()).isGreaterThan(token);
+  }
+
+  @Test
   void anInterruptedThreadClosesThePeerCompletelyAndKeepsItsInterrupt() throws Exception {
     EmbeddedPeer peer = start(singleNode());
     peer.awaitReady();
