@@ -1,10 +1,10 @@
 """A client leaves a peer because another one has served it. In virtual time, without sockets."""
 
-import asyncio
 import json
 import logging
 import random
 import selectors
+import time
 import unittest
 from contextlib import ExitStack, suppress
 from unittest import mock
@@ -12,7 +12,9 @@ from unittest import mock
 from scripted_peer import PROBE_SESSION, SESSION
 
 import holdfast
-from holdfast import _dial, _engine, _loop, _reads, _search
+from holdfast import _dial, _engine, _loop, _reads, _scheduler, _search
+from holdfast._scheduler import sleep
+from holdfast._threads import Outcome
 
 PEERS = ["192.0.2.1:1", "192.0.2.2:1", "192.0.2.3:1"]
 """Only names of simulated peers."""
@@ -39,6 +41,7 @@ class Line:
         self.world, self.connection, self.peer = world, connection, peer
         self.is_open = True
         self.ops = []
+        connection.closed.subscribe(self.abort)
 
     def abort(self):
         self.is_open = False
@@ -86,7 +89,7 @@ class Line:
             if self.is_open and self.world.failure(self.peer) != "hung":
                 self.connection.data_received(data)
 
-        self.world.engine.loop.call_later(delay, arrive)
+        self.world.engine.loop.call_at(time.monotonic() + delay, arrive)
 
 
 class World:
@@ -103,10 +106,16 @@ class World:
         self.client = holdfast.Client(endpoints, ttl=TTL)
         self.engine = _engine.Engine(self.client._settings)
 
-    async def dial(self, connection, targets, tls):
-        self.lines.append(Line(self, connection, self.peer_at(connection.address)))
+    async def dial(self, loop, connection, targets, tls):
+        line = Line(self, connection, self.peer_at(connection.address))
+        self.lines.append(line)
         connection.state.is_connected = True
-        connection.connection_made(self.lines[-1])
+        connection.connection_made(lambda data: line.write(data))
+
+    async def finish(self, task, seconds=100 * TTL):
+        await _scheduler.first(task, until=time.monotonic() + seconds)
+        assert task.done, f"not finished within {seconds} s"
+        return task.result()
 
     def open_lines(self):
         return [it for it in self.lines if it.is_open]
@@ -131,12 +140,12 @@ class World:
         while True:
             with suppress(holdfast.UnavailableError):
                 await self.engine.link.read({"op": "getLock", "lock": "x", "stale": True})
-            await asyncio.sleep(0.25)
+            await sleep(0.25)
 
 
 class ChoiceOfPeerTest(unittest.TestCase):
     def play(self, story, endpoints=PEERS, seed=0):
-        clock, errors = Clock(), []
+        clock = Clock()
         self.addCleanup(random.setstate, random.getstate())
         random.seed(seed)
         with ExitStack() as patches:
@@ -147,13 +156,15 @@ class ChoiceOfPeerTest(unittest.TestCase):
             world = World(endpoints)
             patches.enter_context(mock.patch.object(_dial, "dial", world.dial))
             loop = world.engine.loop
-            loop.set_exception_handler(lambda _, context: errors.append(context))
+            log = patches.enter_context(mock.patch.object(_scheduler, "log"))
+            playing = loop.spawn(world.finish(loop.spawn(story(world))))
             try:
-                loop.run_until_complete(asyncio.wait_for(story(world), 100 * TTL))
+                while not playing.done:
+                    loop.turn()
             finally:
-                loop.run_until_complete(world.engine.end())
-                loop.close()
-        self.assertEqual((errors, world.open_lines()), ([], []))
+                world.engine.end()
+        playing.result()
+        self.assertEqual((log.mock_calls, world.open_lines()), ([], []))
 
     def test_one_failed_peer_costs_no_lease_and_no_try(self):
         async def story(world):
@@ -166,12 +177,12 @@ class ChoiceOfPeerTest(unittest.TestCase):
                 await _reads.read(world.engine.link, "x")
             else:
                 hold = await world.acquire("x")
-            await asyncio.sleep(case.uniform(1.5, 5.5))
+            await sleep(case.uniform(1.5, 5.5))
             (first,) = world.lines
             world.fail(how, first.peer)
-            await asyncio.sleep(case.uniform(0, 5))
+            await sleep(case.uniform(0, 5))
             tried = await world.acquire("y")
-            await asyncio.sleep(2 * TTL)
+            await sleep(2 * TTL)
             self.assertTrue(tried.session.is_alive() and (idle or hold.session.is_alive()))
             (last,) = world.open_lines()
             self.assertNotEqual(last.peer, first.peer)
@@ -195,7 +206,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
                 first.connection.connection_lost(None)
             else:
                 world.fail(how, first.peer)
-            await asyncio.sleep(2 * TTL)
+            await sleep(2 * TTL)
             self.assertTrue(hold.session.is_alive())
             addresses = [it.connection.address for it in world.lines[1:]]
             self.assertCountEqual(addresses, set(addresses))
@@ -215,14 +226,14 @@ class ChoiceOfPeerTest(unittest.TestCase):
             world.lines[0].tell(
                 {"event": "leader", "leader": {"peer": PEERS[0], "clientAddress": PEERS[0]}}
             )
-            await asyncio.sleep(0.1)
+            await sleep(0.1)
             await world.warm_up()
-            await asyncio.sleep(1)
+            await sleep(1)
             (used,) = world.open_lines()
             self.assertEqual(used.peer, PEERS[0])
             world.peer_at = lambda address: address if address in PEERS else PEERS[0]
             world.fail("hung", used.peer)
-            await asyncio.wait_for(world.acquire("y"), 2.2)
+            await world.finish(world.engine.loop.spawn(world.acquire("y")), 2.2)
 
         for seed in range(10):
             with self.subTest(seed=seed):
@@ -239,7 +250,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
             for _ in range(60):
                 for line in world.open_lines():
                     line.tell({"event": "goingAway"})
-                await asyncio.sleep(1)
+                await sleep(1)
                 self.assertTrue(first.is_open)
                 self.assertLessEqual(len(world.open_lines()), 2 + len(PEERS))
             self.assertLess(len(world.lines), 50)
@@ -248,7 +259,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
             self.assertLess(len(others), 600)
             world.fail(None)
             await world.acquire("y", wait=5)
-            await asyncio.sleep(5)
+            await sleep(5)
             self.assertEqual(len(world.open_lines()), 1)
 
         for how in FAILURES[1:]:
@@ -259,7 +270,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
         async def story(world):
             world.sends_away = lambda peer: True
             hold = await world.acquire("x")
-            await asyncio.sleep(2 * TTL)
+            await sleep(2 * TTL)
             self.assertTrue(hold.session.is_alive())
             self.assertLess(len(world.lines), 100)
             self.assertLess(sum(len(it.ops) for it in world.lines), 500)
@@ -294,7 +305,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
         async def story(world):
             await _reads.read(world.engine.link, "x")
             world.fail("hung", world.lines[0].peer)
-            await asyncio.wait_for(world.acquire("x"), 0.5)
+            await world.finish(world.engine.loop.spawn(world.acquire("x")), 0.5)
 
         self.play(story)
 
@@ -305,10 +316,10 @@ class ChoiceOfPeerTest(unittest.TestCase):
                 await world.acquire("x")
             else:
                 link.loop.spawn(_reads.Observation("x", None, None).next_leader(link))
-            await asyncio.sleep(1)
+            await sleep(1)
             (first,) = world.lines
             world.fail("hung", first.peer)
-            await asyncio.sleep(due - 1 + 0.5)
+            await sleep(due - 1 + 0.5)
             self.assertFalse(first.is_open)
 
         for due in TTL / 3, 5:
@@ -334,11 +345,11 @@ class ChoiceOfPeerTest(unittest.TestCase):
             def refuse_reads(data):
                 if b"getLock" not in data:
                     write(data)
-                elif world.engine.loop.time() < until:
+                elif time.monotonic() < until:
                     refusal = {"ok": False, "error": "overloaded", "definite": True, "retry": True}
                     line.tell({"id": json.loads(data[4:])["id"], "message": "busy", **refusal})
 
-            line.write, until = refuse_reads, world.engine.loop.time() + 6
+            line.write, until = refuse_reads, time.monotonic() + 6
             with self.assertRaises(holdfast.UnavailableError) as raised:
                 await _reads.read(world.engine.link, "x")
             self.assertIn("probe", line.ops)
@@ -362,20 +373,20 @@ class ChoiceOfPeerTest(unittest.TestCase):
     def test_late_closes_extend_a_wait_only_under_tls_and_only_three_times(self):
         """Wrong settings end a handshake at once, and a paused peer never does."""
 
-        async def queue(connection, *_):
+        async def queue(loop, connection, *_):
             connection.state.is_connected = True
-            await asyncio.sleep(closes_after)
+            await sleep(closes_after)
             raise ConnectionResetError
 
         async def story(world):
-            began = world.engine.loop.time()
+            began = time.monotonic()
             with (
                 mock.patch.object(_dial.Credentials, "tls", tls),
                 mock.patch.object(_dial, "dial", queue),
                 self.assertRaisesRegex(holdfast.UnavailableError, cause),
             ):
                 await world.acquire("x", wait=90)
-            self.assertEqual((world.engine.loop.time() - began) // 10, timeouts)
+            self.assertEqual((time.monotonic() - began) // 10, timeouts)
 
         for tls, closes_after, timeouts in (None, 8, 1), (True, 0, 1), (True, 8, 4), (True, 99, 1):
             cause = "timed out" if closes_after == 99 else "ConnectionResetError"
@@ -384,11 +395,11 @@ class ChoiceOfPeerTest(unittest.TestCase):
 
     def test_a_late_welcome_gives_the_session_another_timeout(self):
         async def story(world):
-            world.handshake, began = delay, world.engine.loop.time()
+            world.handshake, began = delay, time.monotonic()
             world.fail("leaderless")
             with self.assertRaises(holdfast.UnavailableError):
                 await world.acquire("x", wait=60)
-            self.assertEqual((world.engine.loop.time() - began) // 10, 2 if delay == 2 else 1)
+            self.assertEqual((time.monotonic() - began) // 10, 2 if delay == 2 else 1)
 
         for delay in 0.1, 2:
             with self.subTest(delay=delay):
@@ -399,8 +410,8 @@ class ChoiceOfPeerTest(unittest.TestCase):
             resolver = _dial.Resolver(world.engine.loop)
             targets = [(2, (f"10.0.0.{it}", 1)) for it in range(3)]
             resolver._known["lock.test:1"] = targets
-            looked_up = world.engine.loop.create_future()
-            looked_up.set_result(None)
+            looked_up = Outcome()
+            looked_up.set(None)
             with mock.patch.object(resolver, "_look_up", lambda _: looked_up):
                 firsts = [(await real_resolve(resolver, "lock.test:1"))[0] for _ in range(30)]
             self.assertCountEqual(firsts[:3], targets)
@@ -412,7 +423,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
     def test_a_timeout_says_how_far_a_connection_got(self):
         async def story(world):
             async def never_connect(*_):
-                await world.engine.loop.create_future()
+                await _scheduler.first()
 
             world.fail("hung")
             with (
@@ -430,12 +441,12 @@ class ChoiceOfPeerTest(unittest.TestCase):
     def test_a_handshake_is_not_abandoned_for_another(self):
         async def story(world):
             world.handshake = 8
-            acquiring = asyncio.ensure_future(world.acquire("x", wait=TTL))
-            await asyncio.sleep(7.5)
+            acquiring = world.engine.loop.spawn(world.acquire("x", wait=TTL))
+            await sleep(7.5)
             self.assertIn(len(world.lines), range(3, 7))
             self.assertEqual(world.open_lines(), world.lines)
-            await acquiring
-            await asyncio.sleep(TTL)
+            await world.finish(acquiring)
+            await sleep(TTL)
             self.assertEqual(world.open_lines(), world.lines[:1])
 
         self.play(story)
@@ -446,12 +457,12 @@ class ChoiceOfPeerTest(unittest.TestCase):
             (first,) = world.lines
             world.fail("leaderless", PEERS[1])
             first.tell({"event": "leader", "leader": {"peer": "b", "clientAddress": PEERS[1]}})
-            await asyncio.sleep(0.1)
+            await sleep(0.1)
             await world.warm_up()
-            await asyncio.sleep(2 * TTL)
+            await sleep(2 * TTL)
             self.assertEqual([it.is_open for it in world.lines], [True, True])
             world.fail(None)
-            await asyncio.sleep(3)
+            await sleep(3)
             self.assertEqual([it.is_open for it in world.lines], [False, True])
             self.assertTrue(hold.session.is_alive())
 
@@ -463,11 +474,11 @@ class ChoiceOfPeerTest(unittest.TestCase):
             await world.warm_up()
             world.cluster = "two"
             world.fail("leaderless", world.lines[0].peer)
-            acquiring = asyncio.ensure_future(world.acquire("y", wait=TTL))
-            await asyncio.sleep(1.5)
+            acquiring = world.engine.loop.spawn(world.acquire("y", wait=TTL))
+            await sleep(1.5)
             self.assertEqual({op for line in world.lines[1:] for op in line.ops}, {"hello"})
             self.assertTrue(hold.session.is_alive())
-            await acquiring
+            await world.finish(acquiring)
             self.assertFalse(hold.session.is_alive())
 
         self.play(story)
@@ -475,11 +486,11 @@ class ChoiceOfPeerTest(unittest.TestCase):
     def test_a_welcome_alone_does_not_end_the_other_handshakes(self):
         async def story(world):
             world.handshake = 4
-            acquiring = asyncio.ensure_future(world.acquire("x", wait=TTL))
-            await asyncio.sleep(3.5)
+            acquiring = world.engine.loop.spawn(world.acquire("x", wait=TTL))
+            await sleep(3.5)
             first, second = world.lines
             world.fail("cut off", first.peer)
-            await acquiring
+            await world.finish(acquiring)
             self.assertIn("acquire", second.ops)
 
         self.play(story)
@@ -497,7 +508,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
             try:
                 holds = [await world.acquire("x", engine=it) for it in engines]
                 world.fail("hung", "a")
-                await asyncio.sleep(2 * TTL)
+                await sleep(2 * TTL)
                 self.assertTrue(all(it.session.is_alive() for it in holds))
                 self.assertEqual(len(world.open_lines()), len(engines))
             finally:
@@ -512,12 +523,12 @@ class ChoiceOfPeerTest(unittest.TestCase):
             observation = _reads.Observation("x", None, None)
             world.engine.loop.spawn(observation.next_leader(world.engine.link))
             world.fail("leaderless")
-            await asyncio.sleep(40)
+            await sleep(40)
             world.fail(None)
             await world.acquire("y")
             (line,) = world.open_lines()
             line.connection.connection_lost(None)
-            await asyncio.sleep(0.02)
+            await sleep(0.02)
             self.assertEqual(len(world.open_lines()), 1)
 
         for seed in range(3):

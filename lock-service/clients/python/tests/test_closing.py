@@ -133,7 +133,7 @@ class ClosingTest(WithService):
         self.assertIn("work is still running", logs.output[-1])
         self.assertTrue(self.is_held())
         finish()
-        eventually(lambda: not self.is_held() and client._current.loop.stopped.done())
+        eventually(lambda: not self.is_held() and client._current.loop.stopped.done)
 
     def test_a_close_does_not_wait_for_its_own_caller(self) -> None:
         for way in WAYS:
@@ -222,14 +222,14 @@ class ClosingTest(WithService):
         client, future = self.connect(), Future[None]()
         client.lock(self.name, keep_for=600, release_on_return=False)(lambda: [future])()
         closing = self.threads.submit(client.close)
-        eventually(client._current.loop.closing.done)
+        eventually(lambda: client._current.loop.closing.done)
         future.set_result(None)
         closing.result(TIMEOUT)
         self.assertFalse(self.is_held())
 
     def test_a_function_that_begins_as_its_wrapper_ends_does_not_run_without_the_lock(self) -> None:
         client = self.connect()
-        cover = client.lock(self.name)._cover(Claim([]))
+        cover = client.lock(self.name)._cover(Claim(None))
         begin_scope = cover.lease._begin_scope
 
         def late(site: Any) -> Any:
@@ -256,7 +256,7 @@ class RefusalTest(ScriptedTest):
         succeeding = self.threads.submit(asking.result(TIMEOUT).lease.succeed)
         release = self.peer.expect("release")
         closing = self.threads.submit(self.client.close)
-        eventually(self.client._current.loop.closing.done)
+        eventually(lambda: self.client._current.loop.closing.done)
         for refusal in "unauthorized", "forbidden":
             self.peer.refuse(release, refusal)
             release = self.peer.expect("release")

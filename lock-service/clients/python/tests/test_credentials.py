@@ -1,10 +1,12 @@
 """Token and PEM files, and the environment, against a scripted peer."""
 
+import asyncio
 import os
 import re
 import ssl
 import subprocess
 import tempfile
+import threading
 from pathlib import Path
 from unittest import mock
 
@@ -12,6 +14,8 @@ from scripted_peer import TIMEOUT, eventually
 from test_protocol import TTL, ScriptedTest
 
 import holdfast
+from holdfast._loop import Job
+from holdfast._scheduler import sleep
 
 
 class CredentialsTest(ScriptedTest):
@@ -55,6 +59,33 @@ class CredentialsTest(ScriptedTest):
         context.verify_mode = ssl.CERT_REQUIRED
         context.load_cert_chain(*own)
         self.peer.tls = context
+
+    def test_requests_that_overfill_the_socket_arrive_whole_with_and_without_tls(self):
+        values = [f"{it:02}" * 32_000 for it in range(90)]
+        own = self.issue("peer")
+
+        async def publish(lease, may_read):
+            calls = [asyncio.create_task(lease.publish_async(it)) for it in values]
+            await asyncio.sleep(0)
+            await Job(lease._loop, lambda: sleep(0)).run_async()  # It has written them all.
+            may_read.set()
+            await asyncio.gather(*calls)
+
+        for options in {}, {"tls_ca": own[0], "tls_certificate": own[0], "tls_key": own[1]}:
+            if options:
+                self.client.close()
+                self.serve_tls(own, own[0])
+            self.use(**options)
+            lease, may_read, handle = self.lease(), threading.Event(), self.peer._handle
+            with mock.patch.object(
+                self.peer, "_handle", lambda it, m=may_read, h=handle: m.wait(TIMEOUT) and h(it)
+            ):
+                publishing = self.threads.submit(asyncio.run, publish(lease, may_read))
+                requests = [self.peer.expect("publish") for _ in values]
+            for request in requests:
+                self.peer.answer(request)
+            publishing.result(TIMEOUT)
+            self.assertTrue([it["value"] for it in requests] == values)
 
     def test_a_refused_certificate_fails_a_standby_at_once(self):
         peer, stranger = self.issue("peer"), self.issue("stranger")

@@ -5,7 +5,6 @@ import gc
 import socket
 import threading
 import time
-import warnings
 from unittest import mock
 
 from scripted_peer import TIMEOUT, ScriptedPeer, eventually
@@ -331,12 +330,9 @@ class LifetimeTest(ScriptedTest):
 
     def test_calls_fail_when_the_loop_can_never_run_again(self):
         def destroy(loop):
-            loop._selector.select = mock.Mock(side_effect=OSError)
-            loop.set_exception_handler(lambda *_: None)  # Its tasks are destroyed while pending.
+            loop.selector.select = mock.Mock(side_effect=OSError)
 
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore")
-            self.assert_survives(destroy)
+        self.assert_survives(destroy)
 
     def test_a_destructor_on_the_clients_thread_releases_without_waiting(self):
         def rows():

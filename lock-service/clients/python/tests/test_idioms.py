@@ -165,19 +165,27 @@ class BlockTest(WithService):
             handed_on.close()
             self.assertEqual([theirs.is_valid(), own.is_valid()], [False, True])
 
-    def test_hooks_end_the_block_of_the_call_that_runs_them(self):
-        slots = self.client.semaphore(self.name, 2, wait=0)
-        before, after = lambda: slots.__enter__(), lambda: slots.__exit__(None, None, None)
-
-        def request():
-            lease, _ = before(), after()
-            return lease.is_valid()
-
-        with ThreadPoolExecutor(1) as thread:
-            slow = thread.submit(before).result()
-            self.assertEqual([request() for _ in range(3)], [False] * 3)
-            self.assertTrue(slow.is_valid())
+    def test_hooks_keep_their_leases_until_all_their_blocks_have_ended(self):
+        readers = self.client.lock(self.name, shared=True)
+        before, after = lambda: readers.__enter__(), lambda: readers.__exit__(None, None, None)
+        with ThreadPoolExecutor(1) as thread, self.assertLogs("holdfast"):
+            leases = [thread.submit(before).result(), before()]
+            after()
+            self.assertEqual([it.is_valid() for it in leases], [True, True])
             thread.submit(after).result()
+        self.assertEqual(self.client.read(self.name).holders, ())
+
+    def test_a_function_ends_the_block_that_it_began_but_a_dispatcher_does_not(self):
+        readers = self.client.lock(self.name, shared=True)
+        with ThreadPoolExecutor(1) as thread:
+            other = thread.submit(readers.__enter__).result()
+            own = readers.__enter__()
+            readers.__exit__(None, None, None)
+            self.assertEqual([other.is_valid(), own.is_valid()], [True, False])
+            calls = (readers.__enter__, ()), (readers.__exit__, (None, None, None))
+            own, _ = [call(*arguments) for call, arguments in calls]
+            self.assertEqual([other.is_valid(), own.is_valid()], [True, True])
+            thread.submit(readers.__exit__, None, None, None).result()
         self.assertEqual(self.client.read(self.name).holders, ())
 
     def test_hooks_end_the_block_of_their_own_task(self):
@@ -206,14 +214,12 @@ class BlockTest(WithService):
     def test_blocks_in_doubt_do_not_wait_for_other_blocks(self):
         readers = self.client.lock(self.name, shared=True)
         begin, end = lambda: readers.__enter__(), lambda: readers.__exit__(None, None, None)
-        with ThreadPoolExecutor(1) as thread:
-            slow = thread.submit(begin).result()
+        with readers as slow:
             leases = [begin(), begin(), slow]
             with self.assertLogs("holdfast"):
                 end()
             end()
             self.assertEqual([it.is_valid() for it in leases], [False, False, True])
-            thread.submit(end).result()
 
     def test_a_stack_may_end_in_another_task(self):
         readers = self.client.lock(self.name, shared=True)

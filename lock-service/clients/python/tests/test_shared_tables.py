@@ -6,6 +6,7 @@ If one of them removes an entry then, an iteration over the copy raises RuntimeE
 import gc
 import sys
 import unittest
+from functools import partial
 from types import SimpleNamespace
 from unittest import mock
 
@@ -28,7 +29,7 @@ class SharedTablesTest(unittest.TestCase):
         for allocations in range(1, 40):
             gc.set_threshold(0)
             table.clear()
-            table.update({object(): value for _ in range(20)})
+            table.update({partial(int): value for _ in range(20)})
             _recycled = [{} for _ in range(200)]  # A recycled dict starts no collection.
             gc.collect(0)
             _padding = [{} for _ in range(10)]
@@ -54,4 +55,4 @@ class SharedTablesTest(unittest.TestCase):
 
     def test_listeners_leave_while_an_outcome_is_set(self):
         outcome = _threads.Outcome()
-        self.survives_removals(outcome._listeners, int, lambda: outcome.set(None))
+        self.survives_removals(outcome._listeners, True, lambda: outcome.set(None))

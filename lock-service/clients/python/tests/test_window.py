@@ -1,10 +1,12 @@
 """Requests that the window has delayed are sent in their order."""
 
-import asyncio
 import time
 
 from scripted_peer import TIMEOUT
 from test_protocol import ScriptedTest
+
+from holdfast._loop import Job
+from holdfast._scheduler import first, sleep
 
 REMEMBERED = 1024
 
@@ -14,19 +16,20 @@ class WindowTest(ScriptedTest):
         session = self.lease()._holds[0].session
 
         async def ask(name: str) -> None:
-            with session.numbered_call("acquire", lock=name) as call:
+            with session.numbered_call("acquire", {"lock": name}) as call:
                 await session.call(call, time.monotonic() + TIMEOUT)
 
         async def race() -> None:
             window = [session.open_number() for _ in range(REMEMBERED)]
-            earlier = asyncio.create_task(ask("earlier"))
-            await asyncio.sleep(0)
+            earlier = session.link.loop.spawn(ask("earlier"))
+            await sleep(0)
             for number in window:
                 session.close_number(number)
             await ask("later")
-            await earlier
+            await first(earlier)
+            earlier.result()
 
-        racing = asyncio.run_coroutine_threadsafe(race(), session.link.loop)
+        racing = self.threads.submit(Job(session.link.loop, race).run)
         requests = [self.peer.expect("acquire") for _ in range(2)]
         for request in requests:
             self.peer.answer(request)

@@ -3,24 +3,23 @@
 import math
 import time
 from contextlib import suppress
-from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from ._connection import CREDENTIAL_ERRORS, Message
-from ._cycles import Cycles
+from ._cycles import Cycles, quoted
 from ._errors import AcquireTimeoutError, HoldfastError
 from ._holds import Grant, Hold, Keep, Pending, RunOutcome, grants_in
 from ._link import Call, Moment, SessionEndedError, failure
-from ._loop import first
 from ._periods import instant_in, warn_of_mismatch
+from ._scheduler import first
 from ._session import Session
-from ._threads import log
+from ._threads import Outcome, log
 
 WAIT_SECONDS_MAX = 24 * 60 * 60
 NO_TOKEN = 2**63 - 1
 
 
-@dataclass(frozen=True)
-class Terms:
+class Terms(NamedTuple):
     """What to acquire. Times are in seconds, and may be infinite."""
 
     fields: Message
@@ -28,22 +27,22 @@ class Terms:
     wait: float
     max_hold: float
     value: str | None = None
-    keep: Keep = field(default_factory=Keep)
+    keep: Keep = Keep()
     waiter: str | None = None
     release_on_return: bool | None = None
     stands_by: bool = False
 
     @property
     def locks(self) -> list[str]:
-        return list(self.fields.get("locks") or [self.fields["lock"]])
+        return self.fields.get("locks") or [self.fields["lock"]]
 
     @property
     def names(self) -> str:
-        return ", ".join(map(repr, self.locks))
+        return quoted(self.locks)
 
     @property
     def has_period(self) -> bool:
-        return not self.fields.keys().isdisjoint(("period", "every", "cron"))
+        return "period" in self.fields or "every" in self.fields or "cron" in self.fields
 
     @property
     def needs_outcome(self) -> bool:
@@ -84,30 +83,31 @@ class Acquisition:
         self._locks = terms.locks
         self._wait_end = wait_end
         self._number = session.open_number()
-        loop = session.link.loop
-        self._pending = Pending(self._locks, loop.create_future(), loop.create_future())
+        self._sent = Moment.now()
+        self._pending = Pending(self._locks, self._sent)
         self._pending.in_cycle = cycles.closed_by_another if terms.waiter else None
         self._cycles = cycles
-        self._sent = Moment.now()
         self._call = Call(self._request, number=self._number)
         self._call.on_reply = session.answered  # Neither a wait nor a retry holds the window.
         self._queued = False
 
     def _request(self) -> Message:
         self._sent = Moment.now()
-        self._pending.doubted = self._session.link.loop.create_future()
+        if self._pending.doubted.done:
+            self._pending.doubted = Outcome()
         if self._wait_end is None:
             millis = 0
         else:
             left = self._wait_end - time.monotonic()
             millis = -1 if left > WAIT_SECONDS_MAX else max(1, math.ceil(left * 1000))
-        fields = self._terms.fields | {"waitMillis": millis}
+        op = "acquireAll" if "locks" in self._terms.fields else "acquire"
+        fields = self._session.request(op, self._number, self._terms.fields)
+        fields["waitMillis"] = millis
         if self._terms.waiter:
             fields["waiter"] = self._terms.waiter
         if self._terms.max_hold < math.inf:
             fields["holdMillis"] = math.ceil(self._terms.max_hold * 1000)
-        op = "acquireAll" if "locks" in fields else "acquire"
-        return self._session.request(op, self._number, **fields)
+        return fields
 
     async def run(self, deadline: float) -> list[Hold] | None:
         """Returns None if the acquire must be repeated, because its grant or session has ended."""
@@ -128,25 +128,28 @@ class Acquisition:
             return None
         finally:
             del session.holds.pending[self._number]
-            if self._pending.outcome.done():
-                for grant in grants_in(self._pending.outcome.result()):
+            del self._call.build  # Otherwise only the garbage collector would free this object.
+            if self._pending.outcome.done:
+                for grant in grants_in(self._pending.outcome.value):
                     if grant not in session.holds.leases:
                         self._give_back(grant)
-            if self._call.uncertain and not session.ended.done():
+            if self._call.uncertain and not session.ended.done:
                 withdrawal = session.link.loop.spawn(self._withdraw())
                 session.holds.leftovers.add(self._terms.waiter, withdrawal)
                 if self._terms.has_period:
                     session.period_withdrawals.add(withdrawal)
-                    withdrawal.add_done_callback(session.period_withdrawals.discard)
+                    withdrawal.subscribe(lambda: session.period_withdrawals.discard(withdrawal))
             else:
                 session.close_number(self._number)
 
     def _take(self, reply: Message) -> list[Hold] | None:
         session, grants = self._session, grants_in(reply)
-        # The service allows one TTL more than the maximum hold time. Half of it covers a grant
-        # that is reported late (docs/http-api.md, "Maximum hold time").
-        before = [self._pending.not_granted, *session.moments_before(reply.get("index", 0))]
-        seconds = self._terms.max_hold - max(0, max(before).age() - session.ttl / 2)
+        seconds = self._terms.max_hold
+        if seconds < math.inf:
+            # The service allows one TTL more than the maximum hold time. Half of it covers a grant
+            # that is reported late (docs/http-api.md, "Maximum hold time").
+            before = [self._pending.not_granted, *session.moments_before(reply.get("index", 0))]
+            seconds -= max(0, max(before).age() - session.ttl / 2)
         held = reply.get("held", not reply.get("repeated"))
         if held and seconds > 0 and self._pending.lost.isdisjoint(grants):
             holds = [session.holds.add(grant, seconds, self._terms.waiter) for grant in grants]
@@ -162,7 +165,7 @@ class Acquisition:
     async def _confirm_start(self, hold: Hold, deadline: float) -> bool:
         """Makes the attempt count. Until the service answers, any end gives the period back."""
         session = self._session
-        start = {"op": "start", "session": session.id, **hold.grant._asdict()}
+        start = {"op": "start", "session": session.id, **hold.grant.fields()}
         hold.outcome = "given-back"
         try:
             reply, _ = await session.call(Call(lambda: start, uncertain=True), deadline)
@@ -181,7 +184,7 @@ class Acquisition:
 
     async def _ask(self, deadline: float) -> Message | None:
         reply = await self._wait(deadline)
-        if not grants_in(reply) and self._call.uncertain and not _is_final(reply):
+        if self._call.uncertain and not grants_in(reply) and not _is_final(reply):
             reply = await self._settle(deadline) or reply
         self._call.uncertain = False
         if grants_in(reply):
@@ -211,8 +214,8 @@ class Acquisition:
             await first(
                 pending.outcome, pending.doubted, connection.closed, session.ended, until=until
             )
-            if pending.outcome.done():
-                return pending.outcome.result()
+            if pending.outcome.done:
+                return pending.outcome.value
             if time.monotonic() >= until:
                 return reply
 
@@ -223,7 +226,7 @@ class Acquisition:
         if not self._queued:
             # An attempt may still be on its way. A request that changes nothing uses up its id.
             use_up = Call(
-                lambda: session.request("release", number, lock=self._locks[0], token=NO_TOKEN)
+                lambda: session.request("release", number, Grant(self._locks[0], NO_TOKEN).fields())
             )
             use_up.uncertain = True
             reply, _ = await session.call(use_up, deadline)

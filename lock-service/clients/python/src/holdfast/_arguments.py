@@ -50,9 +50,8 @@ def name(value: object) -> str:
     return text("name", value, NAME_BYTES_MAX)
 
 
-def names(values: Iterable[object]) -> list[str]:
-    """Without repetitions."""
-    checked = list(dict.fromkeys(map(name, values)))
+def distinct(names: list[str]) -> list[str]:
+    checked = list(dict.fromkeys(names))
     count("the number of names", len(checked), LOCKS_MAX)
     return checked
 

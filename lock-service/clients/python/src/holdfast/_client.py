@@ -7,7 +7,6 @@ import sys
 import time
 import warnings
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator
-from dataclasses import replace
 from typing import Any, TypeVar
 
 from . import _arguments, _reads, _returned
@@ -22,10 +21,10 @@ from ._holds import Keep
 from ._leader import LeaderLoop
 from ._link import Link
 from ._lock import Lock, LockGroup
-from ._loop import Job, Loop
+from ._loop import Job
 from ._names import Names
 from ._reads import Leader, LockInfo, Observation
-from ._threads import Callback, Process, closed, refuse_eventlet, running_loop
+from ._threads import Callback, Process, closed, is_client_thread, refuse_eventlet
 
 T = TypeVar("T")
 TTL_SECONDS_MIN = 0.2
@@ -127,8 +126,8 @@ class Client:
         """
         fields = {"mode": "shared" if shared else "exclusive"}
         keep = _keep(keep_for, keep_after_failure)
-        terms = _terms(fields, wait, owner, max_hold, keep)
-        return Lock(self._engine, self._lasting(terms, release_on_return), Names([name]))
+        terms = self._terms(fields, wait, owner, max_hold, keep, release_on_return)
+        return Lock(self._engine, terms, Names([name]))
 
     def locks(
         self,
@@ -145,10 +144,9 @@ class Client:
         While it waits it holds none of the locks, but later requests queue behind it. A function
         among `names` may return one name or several. Otherwise as `lock`.
         """
-        terms = _terms({}, wait, owner, max_hold, _keep(keep_for, keep_after_failure))
-        return LockGroup(
-            self._engine, self._lasting(terms, release_on_return), Names(names, is_group=True)
-        )
+        keep = _keep(keep_for, keep_after_failure)
+        terms = self._terms({}, wait, owner, max_hold, keep, release_on_return)
+        return LockGroup(self._engine, terms, Names(names, is_group=True))
 
     def semaphore(
         self,
@@ -169,8 +167,8 @@ class Client:
         )
         fields = {"mode": "semaphore", "limit": limit, "permits": permits}
         keep = _keep(keep_for, keep_after_failure)
-        terms = _terms(fields, wait, owner, max_hold, keep)
-        return Lock(self._engine, self._lasting(terms, release_on_return), Names([name]))
+        terms = self._terms(fields, wait, owner, max_hold, keep, release_on_return)
+        return Lock(self._engine, terms, Names([name]))
 
     def campaign(
         self,
@@ -183,10 +181,8 @@ class Client:
     ) -> Lock:
         """The leadership of an election: an exclusive lock whose holder publishes `value`."""
         _arguments.text("value", value, _arguments.VALUE_BYTES_MAX, 0)
-        terms = _terms({}, wait, None, max_hold, Keep(), value)
-        return Lock(
-            self._engine, self._lasting(terms, release_on_return), Names([_arguments.name(name)])
-        )
+        terms = self._terms({}, wait, None, max_hold, Keep(), release_on_return, value)
+        return Lock(self._engine, terms, Names([_arguments.name(name)]))
 
     def leader_loop(
         self,
@@ -272,13 +268,13 @@ class Client:
         if engine is None or engine.loop.pid != os.getpid():
             return None
         engine.close()
-        if isinstance(running_loop(), Loop) or _returned.is_caller(engine.loop):
+        if is_client_thread() or _returned.is_caller(engine.loop):
             return None
         return None if any(it.waits_for_caller(blocks) for it in engine.scopes()) else engine
 
     def __del__(self) -> None:
         engine = self._current
-        if engine and engine.loop.is_usable() and not engine.loop.closing.done():
+        if engine and engine.loop.is_usable() and not engine.loop.closing.done:
             engine.close()
             warnings.warn("a client was dropped without close()", ResourceWarning, stacklevel=1)
 
@@ -306,11 +302,23 @@ class Client:
                 self._current = Engine(self._settings)
             return self._current
 
-    def _lasting(self, terms: Terms, release_on_return: bool | None) -> Terms:
-        if release_on_return is None:
-            return replace(terms, release_on_return=self._release_on_return)
+    def _terms(
+        self,
+        fields: Message,
+        wait: float | None,
+        owner: str | None,
+        max_hold: float | None,
+        keep: Keep,
+        release_on_return: bool | None,
+        value: str | None = None,
+    ) -> Terms:
+        if max_hold is not None:
+            _arguments.seconds("max_hold", max_hold, 0.001, _arguments.HOLD_SECONDS_MAX)
+        seconds = math.inf if wait is None else _arguments.seconds("wait", wait, 0)
+        fields["owner"] = _owner(owner)
         stated = _arguments.switch("release_on_return", release_on_return)
-        return replace(terms, release_on_return=stated)
+        releases = self._release_on_return if stated is None else stated
+        return Terms(fields, seconds, max_hold or math.inf, value, keep, None, releases)
 
     def _reading(self, read: Callable[[Link, str], Coroutine[Any, Any, T]], name: str) -> Job[T]:
         _arguments.name(name)
@@ -319,20 +327,6 @@ class Client:
 
     def _change(self, observation: Observation) -> Job[Leader | None]:
         return self._reading(lambda link, _: observation.next_leader(link), observation.name)
-
-
-def _terms(
-    fields: Message,
-    wait: float | None,
-    owner: str | None,
-    max_hold: float | None,
-    keep: Keep,
-    value: str | None = None,
-) -> Terms:
-    if max_hold is not None:
-        _arguments.seconds("max_hold", max_hold, 0.001, _arguments.HOLD_SECONDS_MAX)
-    seconds = math.inf if wait is None else _arguments.seconds("wait", wait, 0)
-    return Terms(fields | {"owner": _owner(owner)}, seconds, max_hold or math.inf, value, keep)
 
 
 def _keep(seconds: float | None, after_failure: bool) -> Keep:

@@ -4,23 +4,25 @@ That frees its locks and records its runs as lost. So it comes after the work th
 after the releases that keep a lock or end a run, and after the withdrawal of waits for a period.
 """
 
-import asyncio
 import time
 from contextlib import suppress
+from functools import partial
 
 from ._connection import CREDENTIAL_ERRORS, Connection
 from ._errors import HoldfastError
 from ._link import Call, SessionEndedError
-from ._loop import first
+from ._scheduler import first, sleep
 from ._session import Session
-from ._threads import log, wait_async
+from ._threads import Outcome, log
 
 
 async def close_session(session: Session) -> None:
     """After `Holds.close`. If a release stays unconfirmed, the session is left to expire."""
     holds, timeout = session.holds, session.link.settings.timeout
     for hold in [it for it in holds.leases.values() if it.is_stopped]:
-        await wait_async(hold.given_up)
+        ended: Outcome[None] = Outcome()
+        hold.given_up.subscribe(partial(session.link.loop.post, partial(ended.set, None)))
+        await first(ended)
     await _confirm_releases(session, time.monotonic() + timeout)
     if unconfirmed := holds.unconfirmed_releases():
         names = ", ".join(repr(it.grant.lock) for it in unconfirmed)
@@ -45,15 +47,14 @@ async def _close_at_service(session: Session, deadline: float) -> None:
             reply, _ = await link.call(call, deadline, farewell)
             if reply.get("error") not in CREDENTIAL_ERRORS:
                 return
-        await asyncio.sleep(min(session.retry_seconds(), link.settings.timeout / 30))
+        await sleep(min(session.retry_seconds(), link.settings.timeout / 30))
 
 
 async def _confirm_releases(session: Session, deadline: float) -> None:
     with session.link.connections.needed(deadline):
         while (holds := session.holds.unconfirmed_releases()) and time.monotonic() < deadline:
-            await asyncio.wait(
-                [it.release for it in holds if it.release], timeout=deadline - time.monotonic()
-            )
+            assert holds[0].release
+            await first(holds[0].release, until=deadline)
 
 
 class _Farewell:
@@ -61,8 +62,8 @@ class _Farewell:
 
     def __init__(self, session: Session) -> None:
         self._cluster = session.cluster
-        self.ended: asyncio.Future[None] = session.link.loop.create_future()
+        self.ended: Outcome[None] = Outcome()
 
     def enter(self, connection: Connection) -> None:
-        if connection.welcome["cluster"] != self._cluster and not self.ended.done():
-            self.ended.set_result(None)
+        if connection.welcome["cluster"] != self._cluster:
+            self.ended.set(None)

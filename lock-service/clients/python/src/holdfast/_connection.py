@@ -1,18 +1,19 @@
 """One connection to one peer: the handshake, frames, and the matching of answers to requests."""
 
-import asyncio
 import json
 import re
 import ssl
+import time
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from typing import Any, Protocol, cast
+from typing import Any, Protocol
 
 from ._credentials import Credentials
-from ._loop import now_nanos
 from ._peer_connection import Kind, PeerConnection
+from ._scheduler import Scheduler, now_nanos
+from ._threads import Outcome
 
 Message = dict[str, Any]
 
@@ -33,15 +34,16 @@ PROBE = {"op": "keepAlive", "session": 2**53 - 1}
 LOCAL_OPS = frozenset({"cluster", "watch", "unwatch"})
 """A peer answers these without a quorum."""
 
-_encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":")).encode
+_encode = json.JSONEncoder(ensure_ascii=False, check_circular=False, separators=(",", ":")).encode
+_decode = json.JSONDecoder().decode
 
 
 @dataclass
 class Watch:
     """The watch of one lock, which its observers share."""
 
-    answer: "asyncio.Future[Message | None]"
-    changed: "asyncio.Future[None]"
+    answer: Outcome[Message | None]
+    changed: Outcome[None]
     """The next change."""
     observers: int = 0
 
@@ -62,12 +64,17 @@ class Owner(Protocol):
     def ended(self, connection: "Connection", why: str, refusal: Message | None) -> None: ...
 
 
-class Connection(asyncio.Protocol):
+class Connection:
     def __init__(
-        self, state: PeerConnection, credentials: Credentials, owner: Owner, timeout: float
+        self,
+        scheduler: Scheduler,
+        state: PeerConnection,
+        credentials: Credentials,
+        owner: Owner,
+        timeout: float,
     ) -> None:
         """The owner learns at once what happens. `timeout` is that of the handshake."""
-        self._loop = asyncio.get_running_loop()
+        self._scheduler = scheduler
         self.state = state
         """What the search knows about the connection."""
         self.address = state.address
@@ -77,27 +84,29 @@ class Connection(asyncio.Protocol):
         self.greeted = False
         self.token: str | None = None
         self.welcome: Message = {}
-        self.closed: asyncio.Future[str] = self._loop.create_future()
+        self.closed: Outcome[str] = Outcome()
         self.error: BaseException | None = None
         """With which the socket has failed."""
-        self.leader_named: asyncio.Future[None] = self._loop.create_future()
+        self.leader_named: Outcome[None] = Outcome()
         """The next event that names a leader."""
         self.watches: dict[str, Watch] = {}
         self._credentials = credentials
         self._owner = owner
-        self._handshake = self._loop.call_later(timeout, lambda: self.close(self.silence()))
-        self._transport: asyncio.Transport | None = None
+        self._handshake = scheduler.call_at(
+            time.monotonic() + timeout, lambda: self.close(self.silence())
+        )
+        self._output: Callable[[bytes], object] | None = None
         self._buffer = bytearray()
         self._last_id = 0
         self._in_flight_max = 1
-        self._in_flight: dict[int, tuple[Kind, asyncio.Future[Message | None]]] = {}
-        self._backlog: deque[tuple[Message, asyncio.Future[Message | None]]] = deque()
+        self._in_flight: dict[int, tuple[Kind, Outcome[Message | None]]] = {}
+        self._backlog: deque[tuple[Message, Outcome[Message | None]]] = deque()
 
-    def send(self, request: Message, urgent: bool = False) -> "asyncio.Future[Message | None]":
-        """Returns the future answer, which is None if the connection ends first."""
-        answer: asyncio.Future[Message | None] = self._loop.create_future()
-        if self.closed.done():
-            answer.set_result(None)
+    def send(self, request: Message, urgent: bool = False) -> Outcome[Message | None]:
+        """The answer is None if the connection ends first. Set it to withdraw an unsent request."""
+        answer: Outcome[Message | None] = Outcome()
+        if self.closed.done:
+            answer.set(None)
         elif urgent or len(self._in_flight) < self._in_flight_max:
             self._ask(request, answer)
         else:
@@ -106,7 +115,7 @@ class Connection(asyncio.Protocol):
 
     def probe(self) -> None:
         """Asks the peer for service."""
-        self._write(PROBE, Kind.PROBE, self._loop.create_future())
+        self._write(PROBE, Kind.PROBE, Outcome())
 
     def silence(self) -> str:
         """What the user is told if nothing more happens."""
@@ -136,7 +145,7 @@ class Connection(asyncio.Protocol):
         """A peer limits the watches of a connection, so the last observer ends the watch."""
         if name not in self.watches:
             answer = self.send({"op": "watch", "lock": name})
-            self.watches[name] = Watch(answer, self._loop.create_future())
+            self.watches[name] = Watch(answer, Outcome())
         watch = self.watches[name]
         watch.observers += 1
         try:
@@ -145,47 +154,42 @@ class Connection(asyncio.Protocol):
             watch.observers -= 1
             if not watch.observers:
                 del self.watches[name]
-                if watch.answer.done():
-                    self._unwatch(watch.answer)
-                else:
-                    watch.answer.add_done_callback(self._unwatch)
+                self._scheduler.when(watch.answer, self._unwatch)
 
-    def _unwatch(self, watching: "asyncio.Future[Message | None]") -> None:
-        def close_if_refused(answer: "asyncio.Future[Message | None]") -> None:
-            if (reply := answer.result()) and not reply["ok"] and reply["error"] != "not-found":
+    def _unwatch(self, watched: Message | None) -> None:
+        def close_if_refused(reply: Message | None) -> None:
+            if reply and not reply["ok"] and reply["error"] != "not-found":
                 self.close(f"cannot end a watch: {reply['message']}")
 
-        if (reply := watching.result()) and reply["ok"]:
-            answer = self.send({"op": "unwatch", "watch": reply["watch"]})
-            answer.add_done_callback(close_if_refused)
+        if watched and watched["ok"]:
+            answer = self.send({"op": "unwatch", "watch": watched["watch"]})
+            self._scheduler.when(answer, close_if_refused)
 
     def close(self, why: str, refusal: Message | None = None) -> None:
-        if self.closed.done():
+        if self.closed.done:
             return
-        self.closed.set_result(why)
-        self._handshake.cancel()
-        if self._transport:
-            self._transport.abort()
+        self.closed.set(why)
+        self._scheduler.cancel_timer(self._handshake)
         for _, answer in [*self._in_flight.values(), *self._backlog]:
-            if not answer.done():
-                answer.set_result(None)
+            answer.set(None)
         self._owner.ended(self, why, refusal)
 
-    def connection_made(self, transport: asyncio.BaseTransport) -> None:
-        self._transport = cast(asyncio.Transport, transport)
-        if self.closed.done():
-            self._transport.abort()
-            return
-        self._transport.write(
+    def connection_made(self, output: Callable[[bytes], object]) -> None:
+        """`output` takes the bytes for the peer. Its socket must end when `closed` is set."""
+        self._output = output
+        output(
             f"GET /v1/stream HTTP/1.1\r\nHost: {self.address}\r\n"
             "Connection: Upgrade\r\nUpgrade: holdfast/1\r\n\r\n".encode()
         )
 
     def connection_lost(self, exc: Exception | None) -> None:
         hint = "" if self.greeted else "; a proxy may have no live peer, or only one side uses TLS"
-        self.failed(exc, f"{exc or 'the other side closed the connection'}{hint}")
+        self._failed(exc, f"{exc or 'the other side closed the connection'}{hint}")
 
-    def failed(self, error: BaseException | None, why: str) -> None:
+    def dial_failed(self, error: Exception) -> None:
+        self._failed(error, f"{type(error).__name__}: {error}")
+
+    def _failed(self, error: BaseException | None, why: str) -> None:
         """The socket has ended, or could not be opened."""
         self.error = error
         if self._credentials.tls and self._was_queued():
@@ -195,7 +199,7 @@ class Connection(asyncio.Protocol):
 
     def _was_queued(self) -> bool:
         """Whether a handshake that ends now may have waited in a peer's queue."""
-        is_pending = self.state.is_connected and not self.welcome and not self.closed.done()
+        is_pending = self.state.is_connected and not self.welcome and not self.closed.done
         return is_pending and now_nanos() - self.state.dialed_at >= QUEUED_NANOS
 
     def data_received(self, data: bytes) -> None:
@@ -207,20 +211,18 @@ class Connection(asyncio.Protocol):
         except (ValueError, LookupError, TypeError, AttributeError) as error:
             self.close(f"protocol error: {error}")
 
-    def _ask(self, request: Message, answer: "asyncio.Future[Message | None]") -> None:
+    def _ask(self, request: Message, answer: Outcome[Message | None]) -> None:
         kind = Kind.LOCAL if request["op"] in LOCAL_OPS or request.get("stale") else Kind.QUORUM
         self.state.sent(kind, now_nanos())
         self._write(request, kind, answer)
         self._owner.watch()
 
-    def _write(
-        self, request: Message, kind: Kind, answer: "asyncio.Future[Message | None]"
-    ) -> None:
-        assert self._transport
+    def _write(self, request: Message, kind: Kind, answer: Outcome[Message | None]) -> None:
+        assert self._output
         self._last_id += 1
         self._in_flight[self._last_id] = kind, answer
         body = _encode({"id": self._last_id, **request}).encode()
-        self._transport.write(len(body).to_bytes(4, "big") + body)
+        self._output(len(body).to_bytes(4, "big") + body)
 
     def _read_upgrade(self) -> bool:
         head, complete, rest = self._buffer.partition(b"\r\n\r\n")
@@ -238,7 +240,7 @@ class Connection(asyncio.Protocol):
         self._buffer = rest
         self.greeted, self.token = True, self._credentials.token
         hello = {"op": "hello", "protocol": 1, "client": "python", "token": self.token}
-        self._write(hello, Kind.LOCAL, self._loop.create_future())
+        self._write(hello, Kind.LOCAL, Outcome())
         return True
 
     def _read_frames(self) -> None:
@@ -248,10 +250,10 @@ class Connection(asyncio.Protocol):
                 raise ValueError(f"a frame of {size} bytes")
             if len(self._buffer) < 4 + size:
                 return
-            frame = json.loads(self._buffer[4 : 4 + size])
+            frame = _decode(self._buffer[4 : 4 + size].decode())
             del self._buffer[: 4 + size]
             for message in frame if isinstance(frame, list) else [frame]:
-                if self.closed.done():
+                if self.closed.done:
                     return
                 self._dispatch(message)
 
@@ -262,8 +264,7 @@ class Connection(asyncio.Protocol):
             self.close(message["message"], message)
         elif message["id"] in self._in_flight:
             kind, answer = self._in_flight.pop(message["id"])
-            if not answer.done():
-                answer.set_result(message)
+            answer.set(message)
             if self.welcome:
                 self._answered(kind, message)
             else:
@@ -271,13 +272,13 @@ class Connection(asyncio.Protocol):
 
     def _event(self, event: Message) -> None:
         if event["event"] == "leader" and event.get("leader"):
-            self.leader_named.set_result(None)
-            self.leader_named = self._loop.create_future()
+            self.leader_named.set(None)
+            self.leader_named = Outcome()
         elif event["event"] in ("lock", "watchReset"):
             for name, watch in self.watches.items():
                 if event.get("lock", name) == name:
-                    watch.changed.set_result(None)
-                    watch.changed = self._loop.create_future()
+                    watch.changed.set(None)
+                    watch.changed = Outcome()
         self._owner.event(self, event)
 
     def _hello_answered(self, reply: Message) -> None:
@@ -291,7 +292,7 @@ class Connection(asyncio.Protocol):
         elif "cluster" not in reply:
             self.close("the peer reports no cluster identity: it is starting or healing")
         else:
-            self._handshake.cancel()
+            self._scheduler.cancel_timer(self._handshake)
             if self._was_queued():
                 self._owner.slow_handshake()
             self._in_flight_max = max(
@@ -304,7 +305,7 @@ class Connection(asyncio.Protocol):
         self._owner.answered(self, kind, reply)
         while self._backlog and len(self._in_flight) < self._in_flight_max:
             request, answer = self._backlog.popleft()
-            if not answer.done():
+            if not answer.done:
                 self._ask(request, answer)
 
 

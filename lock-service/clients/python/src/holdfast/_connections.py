@@ -1,10 +1,8 @@
 """Runs the search: gives it the events of the connections and a timer, and does what it says."""
 
-import asyncio
 import math
 import random
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from dataclasses import dataclass
 
 from ._connection import CREDENTIAL_ERRORS, Connection, Message
@@ -12,12 +10,13 @@ from ._credentials import Credentials
 from ._cycles import Detection
 from ._dial import Dialer
 from ._endpoints import Endpoints
-from ._loop import Loop, nanos, now_nanos
+from ._loop import Loop
 from ._peer_connection import Kind, LeaderHint, PeerConnection
+from ._scheduler import nanos, now_nanos
 from ._search import Action, Search, Verb
 from ._search_state import SERVING
 from ._search_times import NEVER, PROBE_TIMEOUT_MIN, SearchTimes
-from ._threads import Callback, log
+from ._threads import Callback, Outcome, log
 from ._troubles import Troubles
 
 HANDSHAKE_SECONDS_MIN = 10.0
@@ -39,12 +38,20 @@ class Settings:
     detect_deadlocks: Detection
 
 
-@dataclass(eq=False)
 class Need:
-    """A call, a session or a watch that needs a peer."""
+    """A call, a session or a watch that needs a peer until the end of a `with` block."""
 
-    deadline: float
-    """The reading of the monotonic clock at which it runs out of time. It may be put off."""
+    def __init__(self, needs: set["Need"], deadline: float) -> None:
+        self.deadline = deadline
+        """The reading of the monotonic clock at which it runs out of time. It may be put off."""
+        self._needs = needs
+
+    def __enter__(self) -> "Need":
+        self._needs.add(self)
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._needs.remove(self)
 
 
 class Connections:
@@ -53,9 +60,9 @@ class Connections:
     ) -> None:
         ttl, timeout, credentials = settings.ttl, settings.timeout, settings.credentials
         self.used: Connection | None = None
-        self.outcome: asyncio.Future[Message | None] = loop.create_future()
+        self.outcome: Outcome[Message | None] = Outcome()
         """The next choice of a connection, or a refusal of the credentials while there is none."""
-        self.distrust: asyncio.Future[str] = loop.create_future()
+        self.distrust: Outcome[str] = Outcome()
         """The next refusal of a certificate, once every configured address has ended in one."""
         self._distrusted: set[str] = set()
         self._loop = loop
@@ -71,22 +78,16 @@ class Connections:
         self._open: dict[PeerConnection, Connection] = {}
         self._needs: set[Need] = set()
         self._cluster: str | None = None
-        self._timer: asyncio.TimerHandle | None = None
+        self._timer = 0
         self._timer_at = NEVER
         self._configured_failed = False
         """Until then, a learned address that refuses the credentials may be a stranger's."""
         self._is_closed = False
 
-    @contextmanager
-    def needed(self, deadline: float = math.inf) -> Iterator[Need]:
+    def needed(self, deadline: float = math.inf) -> Need:
         """The client searches only while something needs a peer, and hurries near its deadline."""
-        need = Need(deadline)
-        self._needs.add(need)
         self.watch()
-        try:
-            yield need
-        finally:
-            self._needs.remove(need)
+        return Need(self._needs, deadline)
 
     def trouble(self) -> str:
         """Why no peer serves, in brackets after a space; empty if one does."""
@@ -130,8 +131,7 @@ class Connections:
 
     def _cancel_timer(self) -> None:
         self._timer_at = NEVER
-        if self._timer:
-            self._timer.cancel()
+        self._loop.cancel_timer(self._timer)
 
     def _advance(self) -> None:
         if self._is_closed:
@@ -157,7 +157,9 @@ class Connections:
             self._use(connection)
 
     def _dial(self, state: PeerConnection) -> None:
-        self._open[state] = Connection(state, self._credentials, self, self._handshake_timeout)
+        self._open[state] = Connection(
+            self._loop, state, self._credentials, self, self._handshake_timeout
+        )
         self._dialer.expect(self._endpoints.all)
         self._dialer.open(self._open[state])
 
@@ -169,19 +171,19 @@ class Connections:
         self._announce(None)
 
     def _announce(self, refusal: Message | None) -> None:
-        self.outcome.set_result(refusal)
-        self.outcome = self._loop.create_future()
+        self.outcome.set(refusal)
+        self.outcome = Outcome()
 
     def _ask_for_members(self, used: Connection) -> None:
-        def learn(answer: "asyncio.Future[Message | None]") -> None:
-            peers = (answer.result() or {}).get("peers", [])
+        def learn(reply: Message | None) -> None:
+            peers = (reply or {}).get("peers", [])
             members = [it["clientAddress"] for it in peers if "clientAddress" in it]
             if members and used.welcome["cluster"] == self._cluster and not self._is_closed:
                 self._endpoints.learn(members)
                 self._dialer.expect(self._endpoints.all)
                 self.watch()
 
-        used.send({"op": "cluster"}, urgent=True).add_done_callback(learn)
+        self._loop.when(used.send({"op": "cluster"}, urgent=True), learn)
 
     def _admits(self, attempt: Connection) -> bool:
         """Ends a connection to another cluster, before anything is sent on it.
@@ -242,8 +244,8 @@ class Connections:
             return
         self._distrusted.add(ended.address)
         if self.used is None and self._distrusted.issuperset(self._endpoints.configured):
-            self.distrust.set_result(f"a certificate was refused ({ended.address}: {why})")
-            self.distrust = self._loop.create_future()
+            self.distrust.set(f"a certificate was refused ({ended.address}: {why})")
+            self.distrust = Outcome()
 
     def ended(self, connection: Connection, why: str, refusal: Message | None) -> None:
         """`refusal` is the peer's answer if it has refused the whole connection."""

@@ -9,7 +9,7 @@ from weakref import WeakSet
 from ._acquire import Terms
 from ._errors import LeaseLostError, deadlock
 from ._holds import RunOutcome
-from ._lease import Holding, end_of_block
+from ._lease import EndOfBlock, Holding
 from ._scopes import Scope, Site
 from ._threads import Outcome, Process, log, running_loop, wait, wait_async
 
@@ -102,6 +102,10 @@ class Part:
         self._returned[self] = workers
 
     @classmethod
+    def is_any_returned(cls) -> bool:
+        return bool(cls._returned)
+
+    @classmethod
     def of_workers(cls, workers: list[object]) -> list["Part"]:
         parts = [(it, cls._returned.get(it, ())) for it in list(cls._returned)]
         return [part for part, own in parts if any(it in own for it in workers)]
@@ -147,7 +151,7 @@ class Part:
 
     @contextmanager
     def _releasing(self, report: bool) -> Iterator[None]:
-        with end_of_block(failed=not report):
+        with EndOfBlock(failed=not report):
             try:
                 yield
             except LeaseLostError:

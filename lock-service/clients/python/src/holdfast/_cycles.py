@@ -23,12 +23,16 @@ def detection_of(value: Detection | None) -> Detection:
     raise ValueError(f'detect_deadlocks must be True, False or "at-once"; it is {value!r}')
 
 
+def quoted(locks: list[str]) -> str:
+    return ", ".join(map(repr, locks))
+
+
 class Cycles:
     """What one acquire knows about the cycles that it has been part of."""
 
-    def __init__(self, detection: Detection, names: str, wait: float) -> None:
+    def __init__(self, detection: Detection, locks: list[str], wait: float) -> None:
         self._detection = detection
-        self._names = names
+        self._locks = locks
         self._wait = wait
         self._cause: str | None = None
 
@@ -44,14 +48,14 @@ class Cycles:
         if self._detection == "at-once" or (self._detection and never_ends):
             raise deadlock(refusal["message"], self._wait)
         self._cause = refusal["message"]
-        log.warning("waiting for %s despite a deadlock: %s", self._names, cycle)
+        log.warning("waiting for %s despite a deadlock: %s", quoted(self._locks), cycle)
         if self._detection and self._wait == math.inf:
             # The service would miss a later cycle through this wait, and that one may never end.
             return 2 * other_wait + 1
         return math.inf
 
     def timeout(self) -> HoldfastError:
-        message = f"{self._names} was not granted in time"
+        message = f"{quoted(self._locks)} was not granted in time"
         if self._detection and self._cause:
             return deadlock(f"{message}: {self._cause}", self._wait)
         return AcquireTimeoutError("busy", message)

@@ -1,29 +1,25 @@
-"""Looks names up and opens sockets. A slow name server costs no connection attempt its time."""
+"""Looks names up and dials. A slow name server costs no connection attempt its time."""
 
-import asyncio
 import ipaddress
 import math
 import random
 import socket
-import ssl
 import time
 from contextlib import suppress
 from functools import partial
-from typing import Any
 
 from ._arguments import host_and_port
 from ._connection import Connection
 from ._credentials import Credentials
-from ._loop import Loop, first
-from ._threads import native, start_thread
+from ._loop import Loop
+from ._scheduler import first
+from ._threads import Outcome, native, start_thread
+from ._transport import Target, dial
 
 REFRESH_SECONDS_MAX = 0.1
 """How long an attempt waits for a lookup if the name's last addresses are known."""
 CURRENT_SECONDS = 10.0
 """For how long a lookup vouches for its addresses while the next one has not ended."""
-
-Target = tuple[int, Any]
-"""An address family and a socket address."""
 
 
 class Dialer:
@@ -33,7 +29,7 @@ class Dialer:
         self._files_timeout = files_timeout
         self._resolver = Resolver(loop)
         self._expected: set[str] = set()
-        self._rereading: asyncio.Future[None] | None = None
+        self._rereading: Outcome[None] | None = None
 
     def expect(self, addresses: list[str]) -> None:
         """Looks up the addresses that may be needed."""
@@ -43,38 +39,32 @@ class Dialer:
 
     def open(self, connection: Connection) -> None:
         """Gives the connection its socket, or closes it."""
-
-        def finished(task: "asyncio.Task[None]") -> None:
-            if task.cancelled():
-                connection.close("the connection is not needed")
-            elif error := task.exception():
-                connection.failed(error, f"{type(error).__name__}: {error}")
-
-        dialing = self._loop.spawn(self._open(connection))
-        dialing.add_done_callback(finished)
-        connection.closed.add_done_callback(lambda _: dialing.cancel())
+        connection.closed.subscribe(self._loop.spawn(self._open(connection)).cancel)
 
     async def _open(self, connection: Connection) -> None:
-        connection.is_looking_up = True  # A literal address is resolved without a pause.
-        targets = await self._resolver.resolve(connection.address)
-        connection.is_looking_up = False
-        connection.at_former_address = not self._resolver.is_current(connection.address)
-        if self._credentials.has_files():
-            await first(self._reread_files(), until=time.monotonic() + self._files_timeout)
-        await dial(connection, targets, self._credentials.tls)
+        try:
+            connection.is_looking_up = True  # A literal address is resolved without a pause.
+            targets = await self._resolver.resolve(connection.address)
+            connection.is_looking_up = False
+            connection.at_former_address = not self._resolver.is_current(connection.address)
+            if self._credentials.has_files():
+                await first(self._reread_files(), until=time.monotonic() + self._files_timeout)
+            await dial(self._loop, connection, targets, self._credentials.tls)
+        except Exception as error:
+            connection.dial_failed(error)
 
-    def _reread_files(self) -> "asyncio.Future[None]":
+    def _reread_files(self) -> Outcome[None]:
         """On a thread of its own: a file system that hangs must not stop the keep-alives."""
-        if self._rereading and not self._rereading.done():
+        if self._rereading and not self._rereading.done:
             return self._rereading
-        done = self._rereading = self._loop.create_future()
+        done: Outcome[None] = Outcome()
+        self._rereading = done
 
         def reread() -> None:
             try:
                 self._credentials.reread()
             finally:
-                with suppress(RuntimeError):  # The loop is closed.
-                    self._loop.call_soon_threadsafe(done.set_result, None)
+                self._loop.post(partial(done.set, None))
 
         try:
             start_thread("holdfast-files", reread)
@@ -90,7 +80,7 @@ class Resolver:
         self._found_at: dict[str, float] = {}
         self._turns: dict[str, int] = {}
         """Each dial begins at another address of a name, so that a dead one hides no other."""
-        self._lookups: dict[str, asyncio.Future[Exception | None]] = {}
+        self._lookups: dict[str, Outcome[Exception | None]] = {}
 
     def prepare(self, addresses: set[str]) -> None:
         """Begins the lookups of new addresses together, and forgets all other addresses."""
@@ -109,15 +99,15 @@ class Resolver:
             turn = self._turns[address] = self._turns.get(address, random.randrange(1 << 20)) + 1
             ordered, start = sorted(targets), turn % len(targets)
             return ordered[start:] + ordered[:start]
-        raise (lookup.done() and lookup.result()) or TimeoutError("the name lookup timed out")
+        raise (lookup.done and lookup.value) or TimeoutError("the name lookup timed out")
 
     def is_current(self, address: str) -> bool:
         return time.monotonic() - self._found_at.get(address, -math.inf) < CURRENT_SECONDS
 
-    def _look_up(self, address: str) -> "asyncio.Future[Exception | None]":
+    def _look_up(self, address: str) -> Outcome[Exception | None]:
         if address in self._lookups:
             return self._lookups[address]
-        lookup = self._lookups[address] = self._loop.create_future()
+        lookup = self._lookups[address] = Outcome()
         host, port = host_and_port(address)
 
         def ask() -> None:
@@ -126,13 +116,12 @@ class Resolver:
                 result: list[Target] | Exception = [(it[0], it[4]) for it in found]
             except Exception as error:
                 result = error
-            with suppress(RuntimeError):  # The loop is closed.
-                self._loop.call_soon_threadsafe(partial(self._finish, address, result))
+            self._loop.post(partial(self._finish, address, result))
 
         if family := _family_of_literal(host):
             self._finish(address, [(family, (host, port))])
         else:
-            try:  # The default executor refuses work once the main thread has ended.
+            try:
                 start_thread("holdfast-lookup", ask)
             except RuntimeError as error:
                 self._finish(address, OSError(socket.EAI_AGAIN, str(error)))
@@ -144,7 +133,7 @@ class Resolver:
             self._known[address], self._found_at[address] = result, time.monotonic()
         elif getattr(result, "errno", None) != socket.EAI_AGAIN:
             self._known.pop(address, None)
-        self._lookups.pop(address).set_result(None if isinstance(result, list) else result)
+        self._lookups.pop(address).set(None if isinstance(result, list) else result)
 
 
 def _family_of_literal(host: str) -> int | None:
@@ -152,32 +141,3 @@ def _family_of_literal(host: str) -> int | None:
         if "%" not in host:
             return socket.AF_INET if ipaddress.ip_address(host).version == 4 else socket.AF_INET6
     return None
-
-
-async def dial(connection: Connection, targets: list[Target], tls: ssl.SSLContext | None) -> None:
-    """Connects to the first target that accepts, or raises the error of the last."""
-    for target in targets[:-1]:
-        with suppress(OSError):
-            opened = await _open_socket(target)
-            break
-    else:
-        opened = await _open_socket(targets[-1])
-    connection.state.is_connected = True
-    name = host_and_port(connection.address)[0] if tls else None
-    await asyncio.get_running_loop().create_connection(
-        lambda: connection, sock=opened, ssl=tls, server_hostname=name
-    )
-
-
-async def _open_socket(target: Target) -> socket.socket:
-    family, address = target
-    opened: socket.socket = native("socket", "socket")(
-        family, socket.SOCK_STREAM, socket.IPPROTO_TCP
-    )
-    try:
-        opened.setblocking(False)
-        await asyncio.get_running_loop().sock_connect(opened, address)
-    except BaseException:
-        opened.close()
-        raise
-    return opened

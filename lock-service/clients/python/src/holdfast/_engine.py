@@ -1,13 +1,11 @@
 """The state of a client in one process: its loop, its link and its current session."""
 
-import asyncio
 import copy
 import math
 import socket
 import time
 import uuid
 from collections.abc import Coroutine
-from dataclasses import replace
 from typing import Any
 
 from ._acquire import Acquisition, SkippedError, Terms, WaitUnnamedError
@@ -24,8 +22,9 @@ from ._errors import (
     UnavailableError,
 )
 from ._holds import Hold
-from ._link import Call, Link, failure
-from ._loop import Loop, first
+from ._link import Call, Link, Moment, failure
+from ._loop import Job, Loop
+from ._scheduler import Task, first
 from ._scopes import Scope
 from ._session import AT_RISK_AFTER, Session
 from ._standby import Retries, Standbys
@@ -38,22 +37,23 @@ class Engine:
         self.link = Link(self.loop, settings, self._event)
         self._settings = settings
         self._session: Session | None = None
-        self._opening: asyncio.Task[HoldfastError | None] | None = None
+        self._opening: Task[HoldfastError | None] | None = None
         self._opens_again = False
         self._standbys = Standbys(self.loop)
         self._on_session_lost = settings.on_session_lost and settings.on_session_lost.adopted()
-        self._winding_down: asyncio.Task[None] | None = None
+        self._winding_down: Task[None] | None = None
         self.loop.start(self)
 
-    async def acquire(self, terms: Terms) -> list[Hold]:
-        acquiring = self._acquire(terms)
-        return await (self._standbys.unless_stopped(acquiring) if terms.stands_by else acquiring)
+    def acquire(self, terms: Terms) -> Coroutine[Any, Any, list[Hold]]:
+        if terms.stands_by:
+            return self._standbys.unless_stopped(lambda: self._acquire(terms))
+        return self._acquire(terms)
 
     async def _acquire(self, terms: Terms) -> list[Hold]:
         start, timeout, wait = time.monotonic(), self._settings.timeout, terms.wait
         # The service gets time to answer after the wait; a try gives it time to elect a leader.
         deadline = start + max(wait + timeout / 10, timeout / 3)
-        cycles = Cycles(self._settings.detect_deadlocks, terms.names, wait)
+        cycles = Cycles(self._settings.detect_deadlocks, terms.locks, wait)
         retries = Retries(terms, start + wait, self.link.connections)
         holds = None
         granted_before = False
@@ -62,13 +62,15 @@ class Engine:
             try:
                 with self.link.connections.needed(deadline):
                     session = await self._live_session(deadline, terms.stands_by)
-                    sent = await self._after_leftovers(session, asked, start + wait)
-                    if not session.is_alive():
-                        continue
+                    sent = asked
+                    if session.holds.leftovers.has(asked.waiter):
+                        sent = await self._after_leftovers(session, asked, start + wait)
+                        if not session.is_alive():
+                            continue
                     wait_end = min(start + wait, unnamed_until) if wait else None
                     holds = await Acquisition(session, sent, wait_end, cycles).run(deadline)
             except WaitUnnamedError as unnamed:
-                asked, unnamed_until = replace(terms, waiter=None), unnamed.until
+                asked, unnamed_until = terms._replace(waiter=None), unnamed.until
                 continue
             except AcquireTimeoutError as error:
                 is_final = isinstance(error, SkippedError) and error.skip["reason"] != "running"
@@ -93,7 +95,7 @@ class Engine:
         now = time.monotonic()
         until = now + min((wait_end - now) / 10, self._settings.timeout / 3)
         is_settled = await session.holds.leftovers.settled(terms.waiter, until)
-        return terms if is_settled else replace(terms, waiter=None)
+        return terms if is_settled else terms._replace(waiter=None)
 
     async def _proclaim(self, hold: Hold, value: str) -> None:
         try:
@@ -109,14 +111,14 @@ class Engine:
     async def _live_session(self, deadline: float, stands_by: bool) -> Session:
         deadline = min(deadline, time.monotonic() + self._settings.timeout)
         while self._session is None or not self._session.is_alive():
-            if self._opening is None or self._opening.done():
+            if self._opening is None or self._opening.done:
                 self._opening = self.loop.spawn(self._open_session())
             opening = self._opening
             distrust = [self.link.connections.distrust] if stands_by else []
             await first(opening, *distrust, until=deadline)
-            if distrust and distrust[0].done():
-                raise RefusedError("unauthorized", distrust[0].result())
-            if not opening.done():
+            if distrust and distrust[0].done:
+                raise RefusedError("unauthorized", distrust[0].value)
+            if not opening.done:
                 raise self.link.timed_out(False)
             error = opening.result()
             if error and not (isinstance(error, UnavailableError) and time.monotonic() < deadline):
@@ -130,7 +132,15 @@ class Engine:
             "ttlMillis": round(self._settings.ttl * 1000),
             "owner": self._settings.owner or f"python {self.loop.pid}@{socket.gethostname()}",
         }
-        call = Call(lambda: request)
+        first_sent = Moment.now()
+
+        def build() -> Message:
+            nonlocal first_sent
+            if not call.uncertain:  # No earlier attempt can have taken effect.
+                first_sent = Moment.now()
+            return request
+
+        call = Call(build)
         is_second, self._opens_again = self._opens_again, False
         try:
             reply, connection = await self.link.call(
@@ -142,13 +152,11 @@ class Engine:
             return error
         if reply["ok"]:
             # A retry finds the session of the first attempt, so its life counts from that attempt.
-            is_at_risk = call.first_sent.age() >= reply["ttlMillis"] / 1000 * AT_RISK_AFTER
+            is_at_risk = first_sent.age() >= reply["ttlMillis"] / 1000 * AT_RISK_AFTER
             self._opens_again = is_at_risk and not is_second
             if self._opens_again:
                 return None  # This one would take its first grant with it.
-            self._session = Session(
-                self.link, reply, connection, call.first_sent, self._on_session_lost
-            )
+            self._session = Session(self.link, reply, connection, first_sent, self._on_session_lost)
         elif reply["error"] != "session-expired":
             return failure(reply, False)
         return None
@@ -176,7 +184,7 @@ class Engine:
     def join(self, began: float) -> None:
         """Waits for the end of the closing, until one timeout after it `began`."""
         self.loop.join(began + self._settings.timeout - time.monotonic())
-        if not self.loop.stopped.done():
+        if not self.loop.stopped.done:
             log.warning(
                 "the client is not closed yet, because work is still running or a release is"
                 " unconfirmed; %s",
@@ -189,33 +197,26 @@ class Engine:
         self.join(began)
 
     def _close(self) -> None:
-        calls = list(self.loop.calls)
+        calls = [it for it in self.loop.tasks if isinstance(it, Job) and not it.lasting]
         for call in calls:
             call.cancel()
         if self._session:
             self._session.holds.close()
         self._winding_down = self._winding_down or self.loop.spawn(self._wind_down(calls))
 
-    async def _wind_down(self, calls: list["asyncio.Task[Any]"]) -> None:
+    async def _wind_down(self, calls: list[Job[Any]]) -> None:
         try:
-            if calls:
-                await asyncio.wait(calls)  # They begin their withdrawals.
+            for call in calls:
+                await first(call)  # They begin their withdrawals.
             if self._session and self._session.is_alive():
                 await close_session(self._session)
         finally:
             self.loop.shut_down()
 
-    def end(self) -> Coroutine[Any, Any, None]:
-        """Ends the leases at once, because a loop that has failed may not run again.
-
-        A session that is still open expires, since work may be running under its locks.
-        """
+    def end(self) -> None:
+        """A session that is still open expires, since work may be running under its locks."""
         if self._session:
             self._session.end("closed")
-        return self._disconnect()
-
-    async def _disconnect(self) -> None:
-        await self.loop.cancel_tasks()
+        self.loop.cancel_tasks()
         self.link.connections.close()
-        await self.loop.cancel_tasks()
-        await asyncio.sleep(0)  # The transport closes its socket in a callback.
+        self.loop.cancel_tasks()

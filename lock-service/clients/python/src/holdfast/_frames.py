@@ -1,6 +1,6 @@
 """All that the client reads from the interpreter's stack and bytecode.
 
-It is closed to further cases: see docs/decisions.
+It is closed to further cases: see decision 39 in docs/internals/decisions.md.
 """
 
 import asyncio
@@ -8,14 +8,16 @@ import dis
 import inspect
 import signal
 import sys
-from bisect import bisect_right
 from contextlib import AsyncExitStack, ExitStack, suppress
 from functools import lru_cache
+from itertools import pairwise
 from types import CodeType, FrameType
 from typing import Any, NamedTuple
 
 _ENTER_CONTEXT = ExitStack.enter_context.__code__
 _ENTER_ASYNC_CONTEXT = AsyncExitStack.enter_async_context.__code__
+_ENTER = ("__enter__", "__aenter__")
+_GENERATOR = inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR
 
 # The instructions with which a `with` statement begins, and those that then call and await.
 _WITH = {"SETUP_WITH", "BEFORE_WITH", "BEFORE_ASYNC_WITH", "LOAD_SPECIAL"}
@@ -24,59 +26,64 @@ _STILL_ENTERING |= {"LOAD_CONST", "LOAD_COMMON_CONSTANT"}
 _PREFIXES = {"EXTENDED_ARG", "PRECALL"}
 
 
-class Frame(NamedTuple):
-    """A call as it was at one moment."""
+class Call:
+    """A call that begins or ends a block."""
 
-    frame: FrameType
-    offset: int
-    exit_stack: object
-    """What identifies the ExitStack, if this call adds a block to one."""
-
-    def wrapper(self) -> object:
-        return self.frame.f_locals.get("self")
-
-    def is_continued_by(self, end: "Frame") -> bool:
-        if self.exit_stack is not None:
-            return self.exit_stack is _identity_of_stack(end.wrapper())
-        return self.frame is end.frame
-
-    def is_left_to(self, wrapper: object) -> bool:
-        """A method that is still running may be inside a `with`, which it ends itself."""
-        return self.has_returned() and self.exit_stack is None and self.wrapper() is wrapper
-
-    def has_returned(self) -> bool:
-        return _instruction_at(self.frame.f_code, self.frame.f_lasti).name.startswith("RETURN")
-
-    def has_site_of(self, other: "Frame") -> bool:
-        code = self.frame.f_code
-        if code is not other.frame.f_code:
-            return False
-        return self._instruction().offset == other._instruction().offset
-
-    def is_entering(self) -> bool:
+    def __init__(self, frame: FrameType) -> None:
+        code = frame.f_code
+        self.frame = frame
+        self.is_entering = frame.f_lasti in _entering_offsets(code)
         """Whether a `with` statement is calling `__enter__` or `__aenter__`."""
-        return self._instruction().is_entering
+        self.exit_stack: object = None
+        """What identifies the ExitStack, if this call adds a block to one."""
+        if code is _ENTER_CONTEXT or code is _ENTER_ASYNC_CONTEXT:
+            self.exit_stack = _identity_of_stack(frame.f_locals["self"])
+        self._site = None if self.is_entering else _site_of(frame)
 
-    def _instruction(self) -> "Instruction":
-        return _instruction_at(self.frame.f_code, self.offset)
+    def is_continued_by(self, end: FrameType) -> bool:
+        """A place in the code that reaches both ends is a dispatcher's, and links nothing."""
+        if self.exit_stack is not None:
+            return self.exit_stack is _identity_of_stack(object_of(end))
+        return self.frame is end and (self.is_entering or self._site != _site_of(end))
 
-    def is_enter_method(self) -> bool:
-        return self.frame.f_code.co_name in ("__enter__", "__aenter__")
-
-    def is_generator(self) -> bool:
-        flags = inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR
-        return bool(self.frame.f_code.co_flags & flags)
+    def ends_its_block(self) -> bool:
+        return self.is_entering or self.exit_stack is not None
 
 
-def stack_from(frame: FrameType | None) -> list[Frame]:
-    """The innermost call comes first."""
+def _site_of(frame: FrameType) -> int | None:
+    """Both ends of a `with` statement are on one line, so one that is not recognized needs more."""
+    return frame.f_lineno if KNOWS_BYTECODE else frame.f_lasti
+
+
+def calls_entering(frame: FrameType | None) -> list[Call]:
+    """The caller of `__enter__`, and those of the context managers through which it was reached."""
     calls = []
     while frame:
-        adds = frame.f_code is _ENTER_CONTEXT or frame.f_code is _ENTER_ASYNC_CONTEXT
-        exit_stack = _identity_of_stack(frame.f_locals["self"]) if adds else None
-        calls.append(Frame(frame, frame.f_lasti, exit_stack))
-        frame = frame.f_back
+        calls.append(Call(frame))
+        code, frame = frame.f_code, frame.f_back
+        is_driven = code.co_flags & _GENERATOR and frame and frame.f_code.co_name in _ENTER
+        if not (is_driven or code.co_name in _ENTER):
+            break
     return calls
+
+
+def stack_from(frame: FrameType | None) -> list[FrameType]:
+    """The innermost call comes first."""
+    frames = []
+    while frame:
+        frames.append(frame)
+        frame = frame.f_back
+    return frames
+
+
+def object_of(frame: FrameType) -> object:
+    return frame.f_locals.get("self")
+
+
+def has_returned(frame: FrameType) -> bool:
+    """Whether the call has ended, and without an exception."""
+    names = [it.name for it in instructions(frame.f_code) if it.offset <= frame.f_lasti]
+    return bool(names) and names[-1].startswith("RETURN")
 
 
 def executor_future(frame: FrameType | None) -> object:
@@ -84,7 +91,8 @@ def executor_future(frame: FrameType | None) -> object:
     item = getattr(sys.modules.get("concurrent.futures.thread"), "_WorkItem", None)
     if item is None:
         return None
-    while frame and frame.f_code is not item.run.__code__:
+    run = item.run.__code__
+    while frame and frame.f_code is not run:
         frame = frame.f_back
     return getattr(frame.f_locals.get("self"), "future", None) if frame else None
 
@@ -139,7 +147,6 @@ class Instruction(NamedTuple):
     """That of its first prefix."""
     name: str
     argument: object
-    is_entering: bool
 
 
 @lru_cache(maxsize=1024)
@@ -149,21 +156,25 @@ def instructions(code: CodeType) -> list[Instruction]:
 
 
 def _decode(code: CodeType) -> list[Instruction]:
-    found: list[Instruction] = []
-    entering, offsets = False, []
+    found, offsets = [], []
     for it in dis.get_instructions(code):
         offsets.append(it.offset)
         if it.opname not in _PREFIXES:
-            entering = it.opname in _WITH or (entering and it.opname in _STILL_ENTERING)
-            found.append(Instruction(offsets[0], it.opname, it.argval, entering))
+            found.append(Instruction(offsets[0], it.opname, it.argval))
             offsets = []
     return found
 
 
-def _instruction_at(code: CodeType, offset: int) -> Instruction:
+@lru_cache(maxsize=1024)
+def _entering_offsets(code: CodeType) -> set[int]:
     """A running call's offset may be that of a prefix, or of an inline cache."""
-    found = instructions(code) or [Instruction(offset, "", None, False)]
-    return found[bisect_right(found, offset, key=lambda it: it.offset) - 1]
+    offsets: set[int] = set()
+    entering = False
+    for it, following in pairwise(instructions(code)):
+        entering = it.name in _WITH or (entering and it.name in _STILL_ENTERING)
+        if entering:
+            offsets.update(range(it.offset, following.offset))
+    return offsets
 
 
 def _knows_bytecode() -> bool:

@@ -20,7 +20,6 @@ from typing import Any, NamedTuple, NoReturn, Protocol, cast
 
 from . import _results, _returned
 from ._cover import Cover, Part
-from ._frames import stack_from
 from ._lease import Holding
 from ._threads import log, running_loop
 from ._waiter import Claim
@@ -265,7 +264,7 @@ class _Layer:
             _running.reset(previous)
 
     def _claiming(self, frame: FrameType | None) -> Claim:
-        self._claim = Claim(stack_from(frame))
+        self._claim = Claim(frame)
         return self._claim
 
     def __enter__(self) -> None:

@@ -6,7 +6,6 @@ Any other hold of the session is somebody else's. A release is repeated until th
 that the hold or the session is gone.
 """
 
-import asyncio
 import math
 import time
 from collections.abc import Callable
@@ -20,7 +19,7 @@ from ._connection import Connection, Message
 from ._errors import HoldfastError, LeaseLostError, LossReason, OutcomeUnknownError, UnrecordedError
 from ._leftovers import Leftovers
 from ._link import Call, Link, Moment, SessionEndedError, failure
-from ._loop import first
+from ._scheduler import Task, first
 from ._scopes import Scope
 from ._threads import Outcome, log
 
@@ -34,6 +33,9 @@ RunOutcome = Literal["succeeded", "failed", "given-back"]
 class Grant(NamedTuple):
     lock: str
     token: int
+
+    def fields(self) -> Message:
+        return {"lock": self.lock, "token": self.token}
 
 
 class Keep(NamedTuple):
@@ -50,8 +52,9 @@ class Keep(NamedTuple):
 
 def grants_in(message: Message) -> list[Grant]:
     """The grants that a response or an event reports."""
-    listed = message.get("grants", [message] if "token" in message else [])
-    return [Grant(it["lock"], it["token"]) for it in listed]
+    if "grants" in message:
+        return [Grant(it["lock"], it["token"]) for it in message["grants"]]
+    return [Grant(message["lock"], message["token"])] if "token" in message else []
 
 
 class HoldingSession(Protocol):
@@ -59,7 +62,7 @@ class HoldingSession(Protocol):
 
     link: Link
     holds: "Holds"
-    ended: "asyncio.Future[None]"
+    ended: Outcome[None]
     at_risk: bool
     loss: LossReason
 
@@ -67,7 +70,7 @@ class HoldingSession(Protocol):
 
     def is_alive(self) -> bool: ...
 
-    def numbered_call(self, op: str, **fields: object) -> AbstractContextManager[Call]: ...
+    def numbered_call(self, op: str, fields: Message) -> AbstractContextManager[Call]: ...
 
     async def call(self, call: Call, deadline: float) -> tuple[Message, Connection]: ...
 
@@ -83,7 +86,7 @@ class Hold:
     seconds_max: float
     waiter: str | None = None
     began: Moment = field(default_factory=Moment.now)
-    keep: Keep = field(default_factory=Keep)
+    keep: Keep = Keep()  # noqa: RUF009 - it is immutable
     released: bool = False
     kept_for: float = 0
     """The seconds for which the lock stays taken after the release."""
@@ -97,7 +100,7 @@ class Hold:
     """The work that the client sees under the lease; none for a bare `acquire`."""
     is_stopped: bool = False
     """Whether a closing client has ended the lease, and holds the lock until its work ends."""
-    release: "asyncio.Task[HoldfastError | None] | None" = None
+    release: Task[HoldfastError | None] | None = None
     given_up: Outcome[None] = field(default_factory=Outcome)
     """Set when no later acquire can overtake the start of its release on the client's loop."""
     gone: Outcome[None] = field(default_factory=Outcome)
@@ -113,12 +116,14 @@ class Hold:
     """Keeps the client from being collected, and so closed, while the lock is held."""
 
     def remaining(self) -> float:
-        if self.released or self.ended.done() or self.session.link.loop.closing.done():
+        if self.released or self.ended.done or self.session.link.loop.closing.done:
             return 0.0
         return min(self.session.remaining(), self.allowed())
 
     def allowed(self) -> float:
         """Seconds until the end of the maximum hold time. Once 0, always 0."""
+        if self.seconds_max == math.inf:
+            return math.inf
         if (left := self.seconds_max - self.began.age()) > 0:
             return left
         self.seconds_max = -math.inf
@@ -126,7 +131,7 @@ class Hold:
 
     def loss(self) -> LossReason | None:
         """By the clock, even if no timer has noticed yet."""
-        if self.ended.done():
+        if self.ended.done:
             return self.lost
         if not self.session.remaining():
             return self.session.loss
@@ -138,14 +143,17 @@ class Hold:
 
     def release_fields(self) -> Message:
         """A lost lease keeps nothing, and reports no outcome."""
-        parting = {"keepMillis": math.ceil(self.kept_for * 1000), "outcome": self.outcome}
-        given = {} if self.loss() else {name: it for name, it in parting.items() if it}
-        return self.grant._asdict() | given
+        fields = self.grant.fields()
+        if self.kept_for and not self.loss():
+            fields["keepMillis"] = math.ceil(self.kept_for * 1000)
+        if self.outcome and not self.loss():
+            fields["outcome"] = self.outcome
+        return fields
 
     def is_received(self, unless_decided: bool) -> bool:
         """The application and the closing client both ask, and the first decides. Any thread."""
         self.received.set(unless_decided)
-        return self.received.value()
+        return self.received.value
 
     def has_work(self) -> bool:
         scopes = self.scopes  # Another thread may add one, and end these meanwhile.
@@ -154,11 +162,11 @@ class Hold:
     def is_confirmed(self) -> bool:
         """Whether the service has accepted the release."""
         task = self.release
-        return bool(task and task.done() and not task.cancelled() and not task.result())
+        return bool(task and task.done and not task.error and not task.result())
 
     def on_at_risk(self, callback: Callable[[], object]) -> None:
         self.at_risk_callbacks.append(callback)
-        if self.session.at_risk and not self.ended.done():
+        if self.session.at_risk and not self.ended.done:
             callback()
 
 
@@ -167,18 +175,17 @@ class Pending:
     """An acquire without a final answer. Events may overtake the answers that they belong to."""
 
     locks: list[str]
-    outcome: "asyncio.Future[Message]"
-    doubted: "asyncio.Future[None]"
+    not_granted: Moment
+    """The latest moment at which it was certainly not granted."""
+    outcome: Outcome[Message] = field(default_factory=Outcome)
+    doubted: Outcome[None] = field(default_factory=Outcome)
     """Done if its event may have been lost, so that it must be sent again."""
     in_cycle: Callable[[], object] | None = None
     """Called if it may be part of a cycle that another request closes."""
-    not_granted: Moment = field(default_factory=Moment.now)
-    """The latest moment at which it was certainly not granted."""
     lost: set[Grant] = field(default_factory=set)
 
     def doubt(self) -> None:
-        if not self.doubted.done():
-            self.doubted.set_result(None)
+        self.doubted.set(None)
 
 
 class Holds:
@@ -198,8 +205,8 @@ class Holds:
     def _watch_clock(self, grant: Grant) -> None:
         if hold := self.leases.get(grant):
             if left := hold.allowed():
-                pause = min(left, CLOCK_SECONDS_MAX)
-                self._session.link.loop.call_later(pause, self._watch_clock, grant)
+                due = time.monotonic() + min(left, CLOCK_SECONDS_MAX)
+                self._session.link.loop.call_at(due, partial(self._watch_clock, grant))
             else:
                 self.give_back(grant, "hold-expired")
 
@@ -270,7 +277,7 @@ class Holds:
         """None if the service will not say, for instance without the `read` permission."""
         while True:
             try:
-                check = Call(partial(dict, op="check", **grant._asdict()))
+                check = Call(partial(dict, op="check", **grant.fields()))
                 reply, _ = await self._session.call(check, math.inf)
                 return bool(reply.get("current")) if reply["ok"] else None
             except HoldfastError:
@@ -291,7 +298,7 @@ class Holds:
         hold = hold or Hold(self._session, grant, math.inf, waiter, outcome=outcome)
         hold.given_up.set(None)
         hold.end(reason)
-        if grant not in self._releasing and not self._session.ended.done():
+        if grant not in self._releasing and not self._session.ended.done:
             self._releasing[grant] = hold
             hold.release = self._session.link.loop.spawn(self._release(hold))
             self.leftovers.add(hold.waiter, hold.release)
@@ -322,13 +329,16 @@ class Holds:
             with link.connections.needed(deadline):
                 await first(releasing, until=deadline)
         for hold in holds:
-            is_unconfirmed = hold.grant in releases and not hold.gone.done()
+            is_unconfirmed = hold.grant in releases and not hold.gone.done
             if reason := hold.loss() or (hold.release_loss if is_unconfirmed else None):
                 raise LeaseLostError(hold.grant.lock, reason)
-        errors = [it.result() if it.done() else link.timed_out(True) for it in releases.values()]
-        if error := max(
-            filter(None, errors), key=lambda it: isinstance(it, LeaseLostError), default=None
-        ):
+        error = None
+        for releasing in releases.values():
+            found = releasing.result() if releasing.done else link.timed_out(True)
+            if isinstance(found, LeaseLostError):
+                raise found
+            error = error or found
+        if error:
             raise error
 
     async def _release(self, hold: Hold) -> HoldfastError | None:
@@ -353,8 +363,8 @@ class Holds:
         grant, fields = hold.grant, hold.release_fields()
         keep_end = time.monotonic() + fields.get("keepMillis", 0) / 1000
         while True:
-            with session.numbered_call("release", **fields) as call:
-                call.advisory = {"maxHold": True} if hold.lost == "hold-expired" else {}
+            with session.numbered_call("release", fields) as call:
+                call.advisory = {"maxHold": True} if hold.lost == "hold-expired" else None
                 try:
                     reply, _ = await session.call(call, math.inf)
                     if reply["ok"]:
@@ -382,7 +392,7 @@ class Holds:
             raise LeaseLostError(hold.grant.lock, reason)
         session = self._session
         deadline = time.monotonic() + session.link.settings.timeout
-        with session.numbered_call("publish", **hold.grant._asdict(), value=value) as call:
+        with session.numbered_call("publish", hold.grant.fields() | {"value": value}) as call:
             try:
                 reply, _ = await session.call(call, deadline)
             except SessionEndedError:

@@ -71,7 +71,7 @@ class LeaderLoop:
 
     def _goes_on(self) -> bool:
         try:
-            return not self._stop.done() and bool(self._campaign._engine())
+            return not self._stop.done and bool(self._campaign._engine())
         except ClientClosedError:
             return False
 
@@ -94,7 +94,7 @@ class LeaderLoop:
             if isinstance(error, LeaseLostError) and error.lock == lease.lock:
                 if error.reason != "closed":
                     log.warning("%s; campaigning again", error)
-            elif lease._loop.closing.done() or not lease._loop.is_usable():
+            elif lease._loop.closing.done or not lease._loop.is_usable():
                 if not isinstance(error, ClientClosedError):
                     raise
             elif term.cover.lost and not self._raise_after_loss:
@@ -163,7 +163,7 @@ class _Term:
 async def _despite_cancellation(outcome: Outcome[None]) -> None:
     """Waits for the outcome, and only then raises a cancellation."""
     cancellation = None
-    while not outcome.done():
+    while not outcome.done:
         try:
             await wait_async(outcome)
         except asyncio.CancelledError as error:

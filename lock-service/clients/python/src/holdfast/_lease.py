@@ -44,7 +44,7 @@ class Holding:
 
     def remaining(self) -> float:
         """Seconds for which the lease is certain without a further keep-alive; 0 after its end."""
-        return 0.0 if self._is_inherited() else min(hold.remaining() for hold in self._holds)
+        return 0.0 if self._is_inherited() else min(map(Hold.remaining, self._holds))
 
     def on_at_risk(self, callback: Callable[[], object]) -> None:
         """Calls back whenever two thirds of the TTL pass without a renewal.
@@ -60,10 +60,10 @@ class Holding:
         _arguments.callback("callback", callback)
         notify = Callback(callback)
         loss: Outcome[LossReason] = Outcome()
-        loss.subscribe(lambda: notify(loss.value()))
+        loss.subscribe(lambda: notify(loss.value))
 
         def ended(hold: Hold) -> None:
-            if reason := hold.ended.value():
+            if reason := hold.ended.value:
                 loss.set(reason)
 
         if self._is_inherited():
@@ -107,14 +107,14 @@ class Holding:
         return self
 
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
-        with end_of_block(failed=kind is not None):
+        with EndOfBlock(failed=kind is not None):
             self._finish(*self._keep.parting(self._is_failure(kind, *details)))
 
     async def __aenter__(self: Self) -> Self:
         return self.__enter__()
 
     async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
-        with end_of_block(failed=kind is not None):
+        with EndOfBlock(failed=kind is not None):
             await self._finish_async(*self._keep.parting(self._is_failure(kind, *details)))
 
     def _is_failure(
@@ -134,12 +134,12 @@ class Holding:
         scope = Scope([hold.given_up for hold in self._holds], site)
         with Process.guard:
             for hold in self._holds:
-                hold.scopes = (*(it for it in hold.scopes if it.is_open()), scope)
+                hold.scopes = (*filter(Scope.is_open, hold.scopes), scope)
         return scope
 
     def _is_stopped(self) -> bool:
         """Whether the client was closed before the release."""
-        return self._loop.closing.done() and not all(hold.released for hold in self._holds)
+        return self._loop.closing.done and not all(hold.released for hold in self._holds)
 
     def _finish(self, keep_for: float, outcome: RunOutcome) -> None:
         """As `_end`, at the end of work that the client has seen."""
@@ -238,7 +238,7 @@ class Holding:
                 yield Job(self._loop, partial(self._session.holds.release, holds), lasting=True)
         except ClientClosedError as error:
             for hold in holds:
-                if reason := hold.loss() if hold.ended.done() else "closed":
+                if reason := hold.loss() if hold.ended.done else "closed":
                     raise LeaseLostError(hold.grant.lock, reason) from None
             if succeeds and not holds[0].is_confirmed():
                 raise UnrecordedError(holds[0].grant.lock, error) from None
@@ -259,7 +259,7 @@ class Lease(Holding):
 
     def __del__(self) -> None:
         # The work may go on without the object, so a release would be unsafe.
-        if self._loop.is_usable() and self.is_valid():
+        if not self._holds[0].released and self._loop.is_usable() and self.is_valid():
             message = f"the lease of {self.lock!r} was dropped without a release, and stays held"
             log.warning("%s", message)
             warnings.warn(message, ResourceWarning, stacklevel=1, source=self)
@@ -354,16 +354,27 @@ def give_back(holds: list[Hold]) -> None:
         hold.session.holds.give_back(hold.grant, hold.loss())
 
 
-@contextmanager
-def end_of_block(failed: bool) -> Iterator[None]:
-    try:
-        yield
-    except (LeaseLostError, UnrecordedError) as error:
-        if not failed:
-            if isinstance(ending := closed(str(error)), SystemExit):
-                raise ending from None
-            raise
-        if not Process.exiting:
-            log.warning("%s", error)
-    except OutcomeUnknownError as error:
-        log.warning("a release is not confirmed: %s", error)  # The work itself was protected.
+class EndOfBlock:
+    """Around the release after work, which has `failed` or not: decides what the caller learns."""
+
+    def __init__(self, failed: bool) -> None:
+        self._failed = failed
+
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, _: object, error: BaseException | None, __: object) -> bool | None:
+        if error is None:
+            return None
+        if isinstance(error, LeaseLostError | UnrecordedError):
+            if not self._failed:
+                if isinstance(ending := closed(str(error)), SystemExit):
+                    raise ending from None
+                return None
+            if not Process.exiting:
+                log.warning("%s", error)
+            return True
+        if isinstance(error, OutcomeUnknownError):
+            log.warning("a release is not confirmed: %s", error)  # The work itself was protected.
+            return True
+        return None

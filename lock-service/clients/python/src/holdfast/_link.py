@@ -1,15 +1,16 @@
 """Carries requests to the cluster: sends them on the connection in use, and retries."""
 
-import asyncio
 import time
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import NamedTuple, Protocol
 
 from ._connection import Connection, Message
 from ._connections import Connections, Settings
 from ._errors import HoldfastError, OutcomeUnknownError, RefusedError, UnavailableError
-from ._loop import Loop, backoff, first
+from ._loop import Loop
+from ._scheduler import backoff, first
+from ._threads import Outcome
 
 DOUBLINGS_MAX = 4
 RETRY_SECONDS_FIRST = 0.02
@@ -34,7 +35,7 @@ class Moment(NamedTuple):
 class Scope(Protocol):
     """The session that a call belongs to."""
 
-    ended: "asyncio.Future[None]"
+    ended: Outcome[None]
 
     def enter(self, connection: Connection) -> None:
         """Called before each attempt. Ends the session if it cannot go on there."""
@@ -51,9 +52,7 @@ class Call:
     build: Callable[[], Message]
     uncertain: bool = False
     """Whether an attempt may have taken effect without a final answer."""
-    first_sent: Moment = field(default_factory=Moment.now)
-    """No attempt that can have taken effect was sent before this."""
-    advisory: Message = field(default_factory=dict)
+    advisory: Message | None = None
     """Further fields, which an older peer would refuse."""
     number: int = 0
     """Its request id, if the service remembers the response."""
@@ -66,7 +65,7 @@ class Link:
     ) -> None:
         self.loop = loop
         self.settings = settings
-        self.never: asyncio.Future[None] = loop.create_future()
+        self.never: Outcome[None] = Outcome()
         self.connections = Connections(loop, settings, on_event)
 
     async def call(
@@ -76,58 +75,56 @@ class Link:
 
         The answer may be a failure. Raises UnavailableError or OutcomeUnknownError at the deadline.
         """
-        with self.connections.needed(deadline):
-            return await self._call(call, deadline, scope)
-
-    async def _call(
-        self, call: Call, deadline: float, scope: Scope | None
-    ) -> tuple[Message, Connection]:
         ended = scope.ended if scope else self.never
         timeouts = refusals = 0
-        while True:
-            try:
-                connection = await self.connect(deadline, ended)
-            except RefusedError as refusal:
-                if call.uncertain:
-                    raise OutcomeUnknownError(
-                        f"an earlier attempt got no response ({refusal})"
-                    ) from None
-                raise
-            if scope and connection:
-                scope.enter(connection)
-            if ended.done():
-                raise SessionEndedError
-            if connection is None or time.monotonic() >= deadline:
-                raise self.timed_out(call.uncertain)
-            timeout = self.settings.timeout / 4 * 2 ** min(timeouts, DOUBLINGS_MAX)
-            overdue = time.monotonic() + timeout
-            reply = await self._attempt(call, connection, ended, min(deadline, overdue))
-            if reply is None:
-                timeouts += not connection.closed.done()
-                continue
-            if reply.get("error") == "unauthorized" and self.settings.credentials.has_files():
-                connection.close(reply["message"])  # Only the refusal of the next `hello` counts.
-            elif reply["ok"] or not reply.get("retry"):
-                return reply, connection
-            refusals += 1
-            # After a first unknown outcome, the peer keeps the retry until there is a leader.
-            if refusals > 1 or reply.get("error") != "outcome-unknown":
-                pause = backoff(refusals, RETRY_SECONDS_FIRST, RETRY_SECONDS_MAX)
-                until = min(deadline, time.monotonic() + pause)
-                await first(ended, connection.closed, connection.leader_named, until=until)
+        with self.connections.needed(deadline):
+            while True:
+                try:
+                    connection = self.connections.used or await self.connect(deadline, ended)
+                except RefusedError as refusal:
+                    if call.uncertain:
+                        raise OutcomeUnknownError(
+                            f"an earlier attempt got no response ({refusal})"
+                        ) from None
+                    raise
+                if scope and connection:
+                    scope.enter(connection)
+                if ended.done:
+                    raise SessionEndedError
+                if connection is None or (now := time.monotonic()) >= deadline:
+                    raise self.timed_out(call.uncertain)
+                timeout = self.settings.timeout / 4 * 2 ** min(timeouts, DOUBLINGS_MAX)
+                overdue = now + timeout
+                reply = await self._attempt(call, connection, ended, min(deadline, overdue))
+                if reply is None:
+                    timeouts += not connection.closed.done
+                    continue
+                if reply.get("error") == "unauthorized" and self.settings.credentials.has_files():
+                    connection.close(
+                        reply["message"]
+                    )  # Only the refusal of the next `hello` counts.
+                elif reply["ok"] or not reply.get("retry"):
+                    return reply, connection
+                refusals += 1
+                # After a first unknown outcome, the peer keeps the retry until there is a leader.
+                if refusals > 1 or reply.get("error") != "outcome-unknown":
+                    pause = backoff(refusals, RETRY_SECONDS_FIRST, RETRY_SECONDS_MAX)
+                    until = min(deadline, time.monotonic() + pause)
+                    await first(ended, connection.closed, connection.leader_named, until=until)
 
     async def _attempt(
-        self, call: Call, connection: Connection, ended: "asyncio.Future[None]", until: float
+        self, call: Call, connection: Connection, ended: Outcome[None], until: float
     ) -> Message | None:
+        request = call.build()
         was_uncertain, call.uncertain = call.uncertain, True
-        if not was_uncertain:
-            call.first_sent = Moment.now()
-        answer = connection.send(call.build() | connection.known_of(call.advisory))
+        if call.advisory:
+            request = request | connection.known_of(call.advisory)
+        answer = connection.send(request)
         try:
             await first(answer, ended, until=until)
         finally:
-            answer.cancel()
-        reply = None if answer.cancelled() else answer.result()
+            answer.set(None)
+        reply = answer.value
         if reply and call.on_reply:
             call.on_reply(call.number)
         if reply and (reply["ok"] or reply.get("definite")):
@@ -142,7 +139,7 @@ class Link:
             )
         return UnavailableError("unavailable", f"no peer served the request in time{causes}")
 
-    async def connect(self, deadline: float, ended: "asyncio.Future[None]") -> Connection | None:
+    async def connect(self, deadline: float, ended: Outcome[None]) -> Connection | None:
         """The connection in use; None if the deadline or `ended` comes first.
 
         The caller is inside `connections.needed()`, for as long as it relies on the connection.
@@ -150,9 +147,9 @@ class Link:
         while self.connections.used is None:
             outcome = self.connections.outcome
             await first(outcome, ended, until=deadline)
-            if not outcome.done():
+            if not outcome.done:
                 return None
-            if refusal := outcome.result():
+            if refusal := outcome.value:
                 raise RefusedError(refusal["error"], refusal["message"])
         return self.connections.used
 

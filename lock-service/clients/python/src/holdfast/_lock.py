@@ -2,21 +2,20 @@
 
 import functools
 import sys
-from collections.abc import Awaitable, Callable, Iterator
-from contextlib import AsyncExitStack, ExitStack, contextmanager
-from dataclasses import replace
+from collections.abc import Awaitable, Callable
+from contextlib import AsyncExitStack, ExitStack
 from datetime import timedelta
 from typing import Any, Generic, TypeVar, cast
 
 from . import _arguments, _returned
 from ._acquire import Terms
-from ._blocks import Blocks, Place
+from ._blocks import Blocks
 from ._cover import Cover, Part
 from ._engine import Engine
 from ._errors import AcquireTimeoutError, AwaitedDeadlockError, DeadlockError
 from ._guard import Guard, current_lease
 from ._holds import Hold
-from ._lease import Holding, Lease, LeaseGroup, end_of_block, give_back
+from ._lease import EndOfBlock, Holding, Lease, LeaseGroup, give_back
 from ._loop import Job
 from ._names import Names
 from ._period_lock import PeriodLock
@@ -46,8 +45,8 @@ class Acquirable(Generic[H]):
         self._names = names
         self._named = None
         if names.fields:
-            self._named = replace(terms, fields=terms.fields | names.fields)
-        self._blocks: Blocks[tuple[H, Claim]] = Blocks()
+            self._named = terms._replace(fields=terms.fields | names.fields)
+        self._blocks: Blocks[H] = Blocks()
 
     @property
     def _terms(self) -> Terms:
@@ -59,11 +58,11 @@ class Acquirable(Generic[H]):
 
     def acquire(self) -> H:
         """Waits for a lease that the caller must release. An interrupt withdraws the wait."""
-        return self._acquire(Claim([]), is_scoped=False)
+        return self._acquire(Claim(None), is_scoped=False)
 
     async def acquire_async(self) -> H:
         """As `acquire`. A cancellation withdraws the wait."""
-        return await self._acquire_async(Claim([]), is_scoped=False)
+        return await self._acquire_async(Claim(None), is_scoped=False)
 
     def run_if_free(self, work: Callable[[H], object]) -> bool:
         """Tries once, and calls `work` with the lease under the rules of the decorator.
@@ -85,38 +84,38 @@ class Acquirable(Generic[H]):
         return turn.cover is not None
 
     def __enter__(self) -> H:
-        place = Place(sys._getframe().f_back)
-        claim = Claim(place.calls)
+        claim = Claim(sys._getframe().f_back)
         lease = self._acquire(claim)
-        self._blocks.begin(place, (lease, claim))
+        self._blocks.begin(claim, lease)
         return lease
 
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
         if sys.is_finalizing():  # The client is closed, and a stopped thread may hold any lock.
             return
-        due, possible = self._blocks.end(Place(sys._getframe().f_back))
+        due, possible = self._blocks.end(sys._getframe().f_back)
+        if len(due) == 1 and not possible:
+            return due[0].__exit__(kind, *details)
         with ExitStack() as releases:
-            for lease, claim in due:
-                claim.leave()
+            for lease in due:
                 releases.callback(lease.__exit__, kind, *details)
-            _report_loss([lease for lease, _ in possible], kind)
+            _report_loss(possible, kind)
 
     async def __aenter__(self) -> H:
-        place = Place(sys._getframe().f_back)
-        claim = Claim(place.calls)
+        claim = Claim(sys._getframe().f_back)
         lease = await self._acquire_async(claim)
-        self._blocks.begin(place, (lease, claim))
+        self._blocks.begin(claim, lease)
         return lease
 
     async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
         if sys.is_finalizing():
             return
-        due, possible = self._blocks.end(Place(sys._getframe().f_back))
+        due, possible = self._blocks.end(sys._getframe().f_back)
+        if len(due) == 1 and not possible:
+            return await due[0].__aexit__(kind, *details)
         async with AsyncExitStack() as releases:
-            for lease, claim in due:
-                claim.leave()
+            for lease in due:
                 releases.push_async_callback(lease.__aexit__, kind, *details)
-            _report_loss([lease for lease, _ in possible], kind)
+            _report_loss(possible, kind)
 
     def __call__(self, function: F) -> F:
         """Decorates a plain or `async` function: each call holds the lock until its code has ended.
@@ -154,7 +153,7 @@ class Acquirable(Generic[H]):
         return type(self)(self._engine, terms)
 
     def _trying(self: Self) -> Self:
-        return self._with(replace(self._terms, wait=0))
+        return self._with(self._terms._replace(wait=0))
 
     def _cover(self, claim: Claim) -> Cover:
         return Cover(self._acquire(claim), self._terms)
@@ -163,38 +162,34 @@ class Acquirable(Generic[H]):
         return Cover(await self._acquire_async(claim), self._terms)
 
     def _acquire(self, claim: Claim, is_scoped: bool = True) -> H:
-        with self._requesting(claim):
+        holds: list[Hold] = []
+        try:
+            job = self._acquiring(claim)
             Part.refuse_to_block_loop(self._terms)
-            holds = self._acquiring(claim.waiter).run()
-        claim.holds = [hold.given_up for hold in holds]
+            holds = job.run()
+        finally:
+            _settle(claim, holds)
         return self._granted(holds, is_scoped)
 
     async def _acquire_async(self, claim: Claim, is_scoped: bool = True) -> H:
-        with self._requesting(claim):
-            try:
-                holds = await self._acquiring(claim.waiter).run_async()
-            except DeadlockError as error:
-                detection = self._engine().link.settings.detect_deadlocks
-                if detection is True and not isinstance(error, AcquireTimeoutError):
-                    raise AwaitedDeadlockError(*error.args) from None
-                raise
-        claim.holds = [hold.given_up for hold in holds]
+        holds: list[Hold] = []
+        try:
+            holds = await self._acquiring(claim).run_async()
+        except DeadlockError as error:
+            detection = self._engine().link.settings.detect_deadlocks
+            if detection is True and not isinstance(error, AcquireTimeoutError):
+                raise AwaitedDeadlockError(*error.args) from None
+            raise
+        finally:
+            _settle(claim, holds)
         return self._granted(holds, is_scoped)
 
-    @contextmanager
-    def _requesting(self, claim: Claim) -> Iterator[None]:
-        try:
-            with _returned.requesting(self._terms, self._engine().link.settings.endpoints):
-                yield
-        except BaseException:
-            claim.leave()
-            claim.holds = []  # What may still wait or be granted is a leftover of the session.
-            raise
-
-    def _acquiring(self, waiter: str | None = None) -> Job[list[Hold]]:
+    def _acquiring(self, claim: Claim | None = None) -> Job[list[Hold]]:
         terms, engine = self._terms, self._engine()
-        if waiter:
-            terms = replace(terms, waiter=waiter)
+        if claim:
+            _returned.requesting(claim, terms, engine.link.settings.endpoints)
+            if claim.waiter:
+                terms = terms._replace(waiter=claim.waiter)
         return Job(engine.loop, functools.partial(engine.acquire, terms), undo=give_back)
 
     def _granted(self, holds: list[Hold], is_scoped: bool = True) -> H:
@@ -205,7 +200,7 @@ class Acquirable(Generic[H]):
         lease = self._holding(holds)
         if is_scoped:
             lease._begin_scope("here")
-        if not holds[0].is_received(unless_decided=not loop.closing.done()):
+        if not holds[0].is_received(unless_decided=not loop.closing.done):
             raise closed(loop.end_cause)
         return lease
 
@@ -254,7 +249,15 @@ class LockGroup(Acquirable[LeaseGroup]):
     _holding = LeaseGroup
 
 
+def _settle(claim: Claim, holds: list[Hold]) -> None:
+    """After a failure, what may still wait or be granted is a leftover of the session."""
+    _returned.requested(claim)
+    claim.holds = [hold.given_up for hold in holds]
+    if not holds:
+        claim.leave()
+
+
 def _report_loss(leases: list[H], kind: type[BaseException] | None) -> None:
     for lease in leases:
-        with end_of_block(failed=kind is not None):
+        with EndOfBlock(failed=kind is not None):
             lease._refuse_if_lost()

@@ -1,38 +1,43 @@
-"""The event loop that owns a client's state, and the hand-off between it and the callers.
+"""The thread that drives a client's core, and the hand-off between it and the callers.
 
-The loop has a thread of its own, so a caller that blocks, or blocks its own event loop, delays no
-keep-alive. No callback of the application runs on it.
+Only this thread runs the core. So a caller that blocks, or blocks its own event loop, delays no
+keep-alive, and no signal handler or killed greenlet leaves a rule half applied. No callback of the
+application runs on it.
 """
 
-import asyncio
 import atexit
 import math
 import os
-import random
 import selectors
+import socket
 import sys
 import threading
 import time
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol, TypeVar
 
 from ._errors import OutcomeUnknownError
-from ._search_times import NEVER
+from ._scheduler import Action, Cancelled, Scheduler, Task
 from ._threads import (
     Outcome,
     Process,
+    become_client_thread,
     closed,
+    is_client_thread,
     log,
     native,
     native_ident,
-    running_loop,
     start_thread,
     wait,
     wait_async,
+    wake_callers,
 )
 
 T = TypeVar("T")
+
+SLEEP_SECONDS_MAX = 1.0
+"""A signal may interrupt a caller after it has cleared `_needs_waking`, and before it rings."""
 
 
 class Owner(Protocol):
@@ -46,33 +51,12 @@ class Owner(Protocol):
 
     def join(self, began: float) -> None: ...
 
-    def end(self) -> Coroutine[Any, Any, None]:
-        """However the loop stops, it calls this and then tries to run the result."""
+    def end(self) -> None:
+        """However the loop stops, it calls this."""
 
 
 _running: dict["Loop", Owner] = {}
 """It includes the loops of parent processes, which are never used and must not be finalized."""
-
-
-async def first(*futures: "asyncio.Future[Any]", until: float = math.inf) -> None:
-    """Waits until one future is done or the monotonic clock reads `until`. Cancels none."""
-    if not any(future.done() for future in futures):
-        timeout = None if until == math.inf else until - time.monotonic()
-        await asyncio.wait(futures, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
-
-
-def nanos(seconds: float) -> int:
-    """A time in the unit of the search."""
-    return int(min(seconds * 1e9, NEVER))
-
-
-def now_nanos() -> int:
-    return int(time.monotonic() * 1e9)
-
-
-def backoff(failures: int, shortest: float, longest: float) -> float:
-    """The pause after one or more failures. It doubles, with jitter in its upper half."""
-    return min(longest, shortest * (1 << min(failures - 1, 16))) * random.uniform(0.5, 1)
 
 
 def _selector() -> selectors.BaseSelector:
@@ -86,85 +70,99 @@ def _selector() -> selectors.BaseSelector:
     return NativeSelector()
 
 
-class Loop(asyncio.SelectorEventLoop):
-    """An event loop that runs on a daemon thread from `start` until `shut_down` or a failure."""
+class Loop(Scheduler):
+    """Runs on a daemon thread from `start` until `shut_down` or a failure."""
 
     def __init__(self) -> None:
-        super().__init__(_selector())
+        super().__init__()
         self.pid = os.getpid()
+        self.selector = _selector()
+        """The data of a socket is the function that is called with its events."""
+        self.after_turn: dict[Action, None] = {}
         self.stopped: Outcome[None] = Outcome()
         self.closing: Outcome[None] = Outcome()
         """From then on no lease is valid, and only `lasting` jobs start."""
         self.end_cause = "the client was closed"
-        self.calls: set[asyncio.Task[Any]] = set()
-        """The tasks of the jobs that are not `lasting`."""
-        self._own_tasks: set[asyncio.Task[Any]] = set()
         self._accepting = True
         self._own_thread: threading.Thread | None = None
+        self._needs_waking = False
+        """Set before the loop looks for work and sleeps, and cleared by whoever wakes it."""
+        self._bell_guard = native("_thread", "RLock")()
+        """Keeps a caller from writing to a descriptor that has been closed and reused."""
 
     def start(self, owner: Owner) -> None:
         _ExitHook.install()
+        self._bell, self._ear = socket.socketpair()
+        for end in self._bell, self._ear:
+            end.setblocking(False)
+        self.selector.register(self._ear, selectors.EVENT_READ, self._hear)
         self._own_thread = start_thread("holdfast", lambda: self._run(owner))
         _running[self] = owner
 
+    def turn(self) -> None:
+        """Sleeps until there is work, does it, and sends what it has written."""
+        self._needs_waking = True
+        seconds = min(self.next_due() - time.monotonic(), SLEEP_SECONDS_MAX)
+        events = self.selector.select(max(0, seconds))
+        self._needs_waking = False
+        for key, kinds in events:
+            key.data(kinds)
+        self.run_due()
+        while self.after_turn:
+            self.after_turn.popitem()[0]()
+
+    def _hear(self, _: int) -> None:
+        with suppress(BlockingIOError):
+            self._ear.recv(4096)
+
     def _run(self, owner: Owner) -> None:
         failure = None
+        become_client_thread()
         try:
-            self.run_forever()
+            while self._accepting:
+                self.turn()
+                wake_callers()
         except BaseException as error:
             failure = error
-        with Process.guard:
-            died, self._accepting = self._accepting, False
+        died, self._accepting = self._accepting, False
         try:
             if died:
                 self.end_cause = f"the client's thread has died ({failure!r})"
-            self.run_until_complete(owner.end())
+            owner.end()
         except BaseException as error:
             failure = failure or error
         finally:
             _running.pop(self, None)
-            with suppress(Exception):
-                self.close()
+            with suppress(Exception), self._bell_guard:
+                for it in self._bell, self._ear, self.selector:
+                    it.close()
             self.stopped.set(None)
+            wake_callers()
         if died or failure:
             log.error("the client's thread has died, and its leases are lost", exc_info=failure)
 
     def is_usable(self) -> bool:
         return self._accepting and self.pid == os.getpid() and not sys.is_finalizing()
 
-    def spawn(self, work: Coroutine[Any, Any, T]) -> "asyncio.Task[T]":
-        """Starts a task that lives until it ends or the client is closed."""
-        task = self.create_task(work)
-        self._own_tasks.add(task)
-        task.add_done_callback(self._own_tasks.discard)
-        return task
-
-    def post(self, action: Callable[[], object]) -> bool:
-        """Runs an action on the loop, unless it has stopped. Any thread."""
-        if self.is_usable():  # At exit, a stopped thread may hold the guard.
-            with Process.guard:
-                if self._accepting:
-                    self.call_soon_threadsafe(action)
-                    return True
-        return False
+    def post(self, action: Action) -> bool:
+        """Runs an action on the loop, unless it stops first. False if it has. Any thread."""
+        if not self.is_usable():  # At exit, a stopped thread may hold the guard.
+            return False
+        self.ready.append(action)
+        if self._needs_waking:
+            with self._bell_guard, suppress(OSError):
+                self._needs_waking = False
+                self._bell.send(b"\0")
+        return True
 
     def shut_down(self) -> None:
-        """Accepts no more work, and stops after the work that was posted. Any thread."""
-        if self.is_usable():
-            with Process.guard:
-                self.post(self.stop)
-                self._accepting = False
+        """On the loop. It accepts no more work, and stops after this turn."""
+        self._accepting = False
 
     def join(self, timeout: float = math.inf) -> None:
         wait(self.stopped, timeout=timeout)
-        if self.stopped.done() and self._own_thread and not sys.is_finalizing():
+        if self.stopped.done and self._own_thread and not sys.is_finalizing():
             self._own_thread.join()
-
-    async def cancel_tasks(self) -> None:
-        while self._own_tasks:
-            for task in self._own_tasks:
-                task.cancel()
-            await asyncio.wait(self._own_tasks)
 
 
 class _ExitHook:
@@ -196,7 +194,7 @@ class _ExitHook:
                 owner.join(began)
 
 
-class Job(Generic[T]):
+class Job(Task[T]):
     """Work on the loop for a caller in another thread or event loop.
 
     If the caller is interrupted or cancelled, or the client is closed, the work is cancelled too,
@@ -210,21 +208,20 @@ class Job(Generic[T]):
         undo: Callable[[T], object] | None = None,
         lasting: bool = False,
     ) -> None:
+        Task.__init__(self, loop)
+        self.lasting = lasting
         self._loop = loop
-        self._work = work
+        self._begin = work
         self._undo = undo
-        self._lasting = lasting
-        self._task: asyncio.Task[T] | None = None
-        self._finished: Outcome[None] = Outcome()
 
     def run(self, *interrupts: Outcome[Any]) -> T:
         """Raises ClientClosedError if the loop stops or one of `interrupts` is set."""
         try:
             if self._loop.post(self._start):
-                if isinstance(running_loop(), Loop):  # The garbage collector runs in any thread.
+                if is_client_thread():  # The garbage collector runs in any thread.
                     raise OutcomeUnknownError("a destructor cannot wait on a client's thread")
-                wait(self._finished, self._loop.stopped, *interrupts)
-            return self._result()
+                wait(self, self._loop.stopped, *interrupts)
+            return self._report()
         except BaseException:
             self._leave()
             raise
@@ -232,39 +229,33 @@ class Job(Generic[T]):
     async def run_async(self, *interrupts: Outcome[Any]) -> T:
         try:
             if self._loop.post(self._start):
-                await wait_async(self._finished, self._loop.stopped, *interrupts)
-            return self._result()
+                await wait_async(self, self._loop.stopped, *interrupts)
+            return self._report()
         except BaseException:
             self._leave()
             raise
 
     def _start(self) -> None:
-        if self._loop.closing.done() and not self._lasting:
-            self._finished.set(None)
-            return
-        self._task = self._loop.spawn(self._work())
-        self._task.add_done_callback(self._report)
-        if not self._lasting:
-            self._loop.calls.add(self._task)
+        if self._loop.closing.done and not self.lasting:
+            self.error = Cancelled()
+            self.set(None)
+        else:
+            self.start(self._begin())
 
-    def _report(self, task: "asyncio.Task[T]") -> None:
-        self._loop.calls.discard(task)
-        # Asking for the exception keeps asyncio from logging one that nobody waits for.
-        if task.cancelled() or isinstance(task.exception(), Exception | None):
-            self._finished.set(None)
+    def _failed(self, error: Exception) -> None:
+        """It is the caller's."""
 
-    def _result(self) -> T:
-        if self._task and self._finished.done() and not self._task.cancelled():
-            return self._task.result()
+    def _report(self) -> T:
+        if self.done and not isinstance(self.error, Cancelled):
+            return self.result()
         raise closed(self._loop.end_cause)
 
     def _leave(self) -> None:
-        if not self._lasting:
+        if not self.lasting:
             self._loop.post(self._abandon)
 
     def _abandon(self) -> None:
-        task = self._task
-        if task is None or task.cancel() or task.cancelled() or task.exception():
-            return
-        if self._undo:
-            self._undo(task.result())
+        if not self.done:
+            self.cancel()
+        elif self._undo and not self.error:
+            self._undo(self.result())

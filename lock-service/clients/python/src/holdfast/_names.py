@@ -16,8 +16,8 @@ class Names:
         self.fields: Message | None = None
         """Those of the request; None if they depend on a call."""
         if len(self._fixed) == len(self._names):
-            fixed = _arguments.names(self._fixed)
-            self.fields = {"locks": fixed} if is_group else {"lock": fixed[0]}
+            fixed = self._fixed
+            self.fields = {"locks": _arguments.distinct(fixed)} if is_group else {"lock": fixed[0]}
 
     def of_call(self, arguments: tuple[object, ...], options: dict[str, object]) -> "Names":
         if self.fields:

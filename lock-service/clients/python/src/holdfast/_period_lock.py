@@ -4,7 +4,6 @@ import functools
 import logging
 import math
 from collections.abc import Awaitable, Callable, Coroutine
-from dataclasses import replace
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar, cast, overload
 
@@ -145,7 +144,7 @@ class PeriodLock:
 
     def _guard(self, work: Callable[..., object], awaits_result: bool) -> Guard:
         """A release on return would record the success of work that may still fail."""
-        terms = replace(self._lock._unnamed, release_on_return=False)
+        terms = self._lock._unnamed._replace(release_on_return=False)
         return guard_of(self, terms, work, awaits_result)
 
     def _run(self, request: "Lock", work: Callable[[Lease], T]) -> PeriodResult[T]:
@@ -173,7 +172,7 @@ class PeriodLock:
 
     def _for_period(self, lock: "Lock", period: JobPeriod) -> "Lock":
         fields = lock._terms.fields | period._of_call() | self._options
-        return lock._with(replace(lock._terms, fields=fields, stands_by=self._stands_by))
+        return lock._with(lock._terms._replace(fields=fields, stands_by=self._stands_by))
 
 
 def _millis(name: str, length: float | timedelta, least: float, most: float) -> int:

@@ -1,6 +1,5 @@
 """The state of a lock, and the leader of an election."""
 
-import asyncio
 import math
 import time
 from contextlib import suppress
@@ -9,7 +8,7 @@ from dataclasses import dataclass
 from ._connection import Message
 from ._errors import RefusedError, UnavailableError
 from ._link import Link
-from ._loop import first
+from ._scheduler import first, sleep
 from ._threads import log
 
 POLL_SECONDS = 0.5
@@ -87,7 +86,7 @@ class Observation:
                 refused_for = time.monotonic() - self._refused_since
                 if self._raises(link) and refused_for >= link.settings.timeout:
                     raise
-                await asyncio.sleep(min(POLL_SECONDS + refused_for / 10, REFUSED_SECONDS_MAX))
+                await sleep(min(POLL_SECONDS + refused_for / 10, REFUSED_SECONDS_MAX))
 
     def _raises(self, link: Link) -> bool:
         if self._raise_refused is None:
@@ -104,10 +103,10 @@ class Observation:
         assert connection
         deadline = math.inf
         with connection.watching(self.name) as watch:
-            while not connection.closed.done():
+            while not connection.closed.done:
                 until = time.monotonic() + period
                 await first(watch.answer, until=until)
-                refused = watch.answer.done() and self._is_refused(watch.answer.result())
+                refused = watch.answer.done and self._is_refused(watch.answer.value)
                 changed = watch.changed
                 with suppress(UnavailableError), link.connections.needed(deadline):
                     current = await leader(link, self.name)
@@ -119,7 +118,7 @@ class Observation:
                     break
                 await first(changed, connection.closed, until=until)
                 # A periodic read stands in for a keep-alive, so it is hurried as a try is.
-                is_periodic = not changed.done()
+                is_periodic = not changed.done
                 deadline = time.monotonic() + link.settings.timeout / 3 if is_periodic else math.inf
         await first(connection.closed, until=time.monotonic() + POLL_SECONDS)
         return False

@@ -10,7 +10,6 @@ import sys
 import threading
 from collections.abc import Iterator
 from concurrent.futures import Future
-from contextlib import contextmanager
 from typing import NamedTuple
 from weakref import WeakSet
 
@@ -41,17 +40,15 @@ def prolongs(work: object, part: Part) -> None:
         _make_way(request)
 
 
-@contextmanager
-def requesting(terms: Terms, endpoints: list[str]) -> Iterator[None]:
-    """Around an acquire of the running thread or task. A try waits for nothing."""
-    key = object()
-    try:
-        if terms.wait:
-            _requests[key] = _Request(terms, endpoints, _running_workers())
-            _make_way(_requests[key])
-        yield
-    finally:
-        _requests.pop(key, None)
+def requesting(key: object, terms: Terms, endpoints: list[str]) -> None:
+    """The running thread or task is acquiring until `requested`. A try waits for nothing."""
+    if terms.wait:
+        request = _requests[key] = _Request(terms, endpoints, _running_workers())
+        _make_way(request)
+
+
+def requested(key: object) -> None:
+    _requests.pop(key, None)
 
 
 def is_caller(loop: Loop) -> bool:
@@ -60,6 +57,8 @@ def is_caller(loop: Loop) -> bool:
 
 
 def _make_way(request: _Request) -> None:
+    if not Part.is_any_returned():
+        return
     parts = [
         part
         for part in Part.of_workers(request.workers)

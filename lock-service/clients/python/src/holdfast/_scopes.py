@@ -6,7 +6,7 @@ from collections.abc import Callable
 from contextvars import ContextVar
 from typing import Literal
 
-from ._threads import Outcome, native_ident, running_task, waits_by_yielding
+from ._threads import Outcome, all_done, native_ident, running_task, waits_by_yielding
 
 Site = Literal["here", "this-loop", "elsewhere"]
 """The running code, a future of the running event loop, or any other future or thread."""
@@ -26,14 +26,14 @@ class Scope:
         self.end_if_finished: Callable[[], object] = lambda: None
         """For returned work, whose end the client notices later than its caller may."""
         if site == "here":
-            _inherited.set((*(it for it in _inherited.get() if it.is_open()), self))
+            _inherited.set((*filter(Scope.is_open, _inherited.get()), self))
 
     def end(self) -> None:
         """For work that ends while other work still needs the holds."""
         self._given_up = []
 
     def is_open(self) -> bool:
-        return not all(it.done() for it in self._given_up)
+        return not all_done(self._given_up)
 
     def waits_for_caller(self, blocks: bool) -> bool:
         """Whether the work cannot end while the running code blocks, or else awaits."""

@@ -1,9 +1,9 @@
 """The states of the search, and its transitions."""
 
-from enum import Enum
+from enum import Enum, IntEnum
 
 
-class Signal(Enum):
+class Signal(IntEnum):
     """What happens to the connection in use. The value is its column in the table."""
 
     MOVED = 0
@@ -35,7 +35,7 @@ class SearchState(Enum):
     """The peer in use has sent the client away. The client dials other connections."""
 
     def after(self, signal: Signal) -> "SearchState":
-        return _TRANSITIONS[self][signal.value] or self
+        return _TRANSITIONS[self][signal] or self
 
     def probes(self) -> bool:
         """Whether the client probes the peer in use."""

@@ -4,12 +4,10 @@ The session's life is counted from the sending of the last acknowledged keep-ali
 counts from a later moment, so the client knows of a loss first, even without a network.
 """
 
-import asyncio
 import math
 import time
 from collections import deque
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from functools import partial
 
 from ._connection import Connection, Message
@@ -17,8 +15,8 @@ from ._connections import Need
 from ._errors import LossReason, RefusedError
 from ._holds import CLOCK_SECONDS_MAX, Grant, Holds, grants_in
 from ._link import Call, Link, Moment, SessionEndedError
-from ._loop import first
-from ._threads import log
+from ._scheduler import Task, first, sleep
+from ._threads import Outcome, log
 
 # Fractions of the TTL.
 RENEW_AFTER = 1 / 3
@@ -47,7 +45,7 @@ class Session:
         self.id: int = opened["session"]
         self.cluster: str = connection.welcome["cluster"]
         self.ttl: float = opened["ttlMillis"] / 1000
-        self.ended: asyncio.Future[None] = link.loop.create_future()
+        self.ended: Outcome[None] = Outcome()
         self.at_risk = False
         self.holds = Holds(self)
         self.loss: LossReason = "expired"
@@ -58,12 +56,14 @@ class Session:
         self._attached: Connection | None = None
         self.lost_omitted = 0
         self._last_number = 0
-        self.period_withdrawals: set[asyncio.Task[None]] = set()
+        self.period_withdrawals: set[Task[None]] = set()
         self._open_numbers: dict[int, None] = {}
-        self._unanswered: dict[int, asyncio.Future[None]] = {}
-        """Each future is done when its request is inside the window, and so may be sent."""
+        self._unanswered: dict[int, Outcome[None]] = {}
+        """Each outcome is set when its request is inside the window, and so may be sent."""
+        self._at_once: Outcome[None] = Outcome()
+        self._at_once.set(None)
         self._lowest = 1
-        self._unsent: dict[int, asyncio.Future[None]] = {}
+        self._unsent: dict[int, Outcome[None]] = {}
         """The turns that calls wait for, oldest first."""
         link.loop.spawn(self._keep_alive(connection))
         link.loop.spawn(self._watch_clock())
@@ -79,14 +79,14 @@ class Session:
         if not self.remaining():
             self._warn()
             self.end("expired")
-        return not self.ended.done()
+        return not self.ended.done
 
     def end(self, reason: LossReason) -> None:
-        if self.ended.done():
+        if self.ended.done:
             return
         self.loss = reason
         self._over = True
-        self.ended.set_result(None)
+        self.ended.set(None)
         self.holds.end_all(reason)
         if reason != "closed":
             log.warning("session %d is lost: %s", self.id, reason)
@@ -101,7 +101,7 @@ class Session:
         if not self.at_risk:
             self.at_risk = True
             for hold in self.holds.leases.values():
-                for callback in () if hold.ended.done() else hold.at_risk_callbacks:
+                for callback in () if hold.ended.done else hold.at_risk_callbacks:
                     callback()
 
     async def _watch_clock(self) -> None:
@@ -135,15 +135,15 @@ class Session:
                 continue
             if connection:
                 self.enter(connection)
-            if not connection or self.ended.done():
+            if not connection or self.ended.done:
                 return
             sent = Moment.now()
             answer = connection.send({"op": "keepAlive", "session": self.id}, urgent=True)
-            answer.add_done_callback(partial(self._kept_alive, need, sent))
+            self.link.loop.when(answer, partial(self._kept_alive, need, sent))
             await first(answer, self.ended, until=sent.monotonic + self.ttl * ANSWER_WITHIN)
-            if not answer.done():
+            if not answer.done:
                 continue
-            reply = answer.result()
+            reply = answer.value
             if reply and reply["ok"] and self._attached:
                 due = sent.monotonic + self.ttl * RENEW_AFTER
             else:
@@ -161,10 +161,7 @@ class Session:
             self.end("session-ended")
         return self.is_alive() and bool(reply["ok"])
 
-    def _kept_alive(
-        self, need: Need, sent: Moment, answer: "asyncio.Future[Message | None]"
-    ) -> None:
-        reply = answer.result()
+    def _kept_alive(self, need: Need, sent: Moment, reply: Message | None) -> None:
         if reply is None or not self._accepts(reply):
             return
         self._renewed = max(self._renewed, sent)
@@ -194,8 +191,7 @@ class Session:
         believed = list(self.holds.leases)
         waiting = list(self.holds.pending.values())
 
-        def compare(answer: "asyncio.Future[Message | None]") -> None:
-            reply = answer.result()
+        def compare(reply: Message | None) -> None:
             if not reply or not self._accepts(reply):
                 if self._attached is connection:
                     self._attached = None
@@ -209,7 +205,7 @@ class Session:
 
         self._attached = connection
         request = {"op": "attach", "session": self.id}
-        connection.send(request, urgent=True).add_done_callback(compare)
+        self.link.loop.when(connection.send(request, urgent=True), compare)
 
     def event(self, connection: Connection, event: Message) -> None:
         if event.get("session") != self.id or connection.welcome["cluster"] != self.cluster:
@@ -231,8 +227,8 @@ class Session:
                 return  # Somebody else's request, or one whose withdrawal will find the grant.
             if event.get("reason") == "cancelled" and "skipped" not in event:
                 pending.doubt()  # Its result may be a grant that the peer no longer stores.
-            elif not pending.outcome.done():
-                pending.outcome.set_result(event)
+            else:
+                pending.outcome.set(event)
 
     def _lost(self, report: Message) -> None:
         expired = report.get("reason") == "holdExpired"
@@ -244,9 +240,8 @@ class Session:
         """A new request id. The service keeps its answer until `close_number`."""
         self._last_number += 1
         self._open_numbers[self._last_number] = None
-        self._unanswered[self._last_number] = turn = self.link.loop.create_future()
-        if self._last_number < self._lowest + RESPONSES_REMEMBERED:
-            turn.set_result(None)
+        is_inside = self._last_number < self._lowest + RESPONSES_REMEMBERED
+        self._unanswered[self._last_number] = self._at_once if is_inside else Outcome()
         return self._last_number
 
     def answered(self, number: int) -> None:
@@ -254,29 +249,26 @@ class Session:
         self._unanswered.pop(number, None)
         while self._lowest <= self._last_number and self._lowest not in self._unanswered:
             if turn := self._unanswered.get(self._lowest + RESPONSES_REMEMBERED):
-                turn.set_result(None)
+                turn.set(None)
             self._lowest += 1
 
     def close_number(self, number: int) -> None:
         self.answered(number)
         del self._open_numbers[number]
 
-    @contextmanager
-    def numbered_call(self, op: str, **fields: object) -> Iterator[Call]:
-        number = self.open_number()
-        try:
-            yield Call(lambda: self.request(op, number, **fields), number=number)
-        finally:
-            self.close_number(number)
+    def numbered_call(self, op: str, fields: Message) -> "_Numbered":
+        """The call has its request id until the end of a `with` block."""
+        return _Numbered(self, op, fields)
 
-    def request(self, op: str, number: int, **fields: object) -> Message:
-        ids = {"requestId": number, "acknowledged": next(iter(self._open_numbers))}
-        return {"op": op, "session": self.id, **ids, **fields}
+    def request(self, op: str, number: int, fields: Message) -> Message:
+        lowest = next(iter(self._open_numbers))
+        return {"op": op, "session": self.id, "requestId": number, "acknowledged": lowest, **fields}
 
     async def call(self, call: Call, deadline: float) -> tuple[Message, Connection]:
-        if turn := self._unanswered.get(call.number):
+        turn = self._unanswered.get(call.number)
+        if turn and (self._unsent or not turn.done):
             await self._await_turn(call.number, turn, deadline)
-            if not turn.done() and not self.ended.done():
+            if not turn.done and not self.ended.done:
                 raise self.link.timed_out(False)
         reply, connection = await self.link.call(call, deadline, self)
         if reply.get("error") == "session-expired":
@@ -284,18 +276,31 @@ class Session:
             raise SessionEndedError
         return reply, connection
 
-    async def _await_turn(self, number: int, turn: "asyncio.Future[None]", deadline: float) -> None:
+    async def _await_turn(self, number: int, turn: Outcome[None], deadline: float) -> None:
         """Also lets earlier calls go first that have their turn but have yet to resume."""
         self._unsent[number] = turn
         try:
             await first(turn, self.ended, until=deadline)
             while (oldest := next(iter(self._unsent), number)) < number:
-                if not self._unsent[oldest].done():
+                if not self._unsent[oldest].done:
                     break
-                await asyncio.sleep(0)
+                await sleep(0)
         finally:
             self._unsent.pop(number, None)
 
     async def pause(self) -> None:
         """Waits before clean-up that failed is tried again."""
         await first(self.ended, until=self._retry_time())
+
+
+class _Numbered:
+    def __init__(self, session: Session, op: str, fields: Message) -> None:
+        self._session = session
+        number = session.open_number()
+        self._call = Call(partial(session.request, op, number, fields), number=number)
+
+    def __enter__(self) -> Call:
+        return self._call
+
+    def __exit__(self, *_: object) -> None:
+        self._session.close_number(self._call.number)

@@ -9,9 +9,10 @@ from contextlib import ExitStack, suppress
 from contextvars import ContextVar
 from functools import partial
 from traceback import walk_stack, walk_tb
+from types import FrameType
 from typing import Any
 
-from ._frames import KNOWS_BYTECODE, Frame, is_loop_callback, is_signal_handler, stack_from
+from ._frames import KNOWS_BYTECODE, has_returned, is_loop_callback, is_signal_handler, stack_from
 from ._threads import Process, running_task
 
 _works: ContextVar[tuple["Cancellations", ...]] = ContextVar("holdfast-works", default=())
@@ -85,13 +86,13 @@ class MainThread:
     """
 
     def __init__(self) -> None:
-        self._calls: list[Frame] = []
+        self._calls: list[FrameType] = []
 
     def was_stopped(self) -> bool:
         """Ask every LOOK_SECONDS."""
         calls = stack_from(sys._current_frames().get(threading.main_thread().ident or 0))
         if getattr(threading, "_SHUTTING_DOWN", False):
             calls = self._calls if KNOWS_BYTECODE else []
-            return bool(calls) and not (calls[0].has_returned() or calls[-1].has_returned())
+            return bool(calls) and not (has_returned(calls[0]) or has_returned(calls[-1]))
         self._calls = calls
         return False

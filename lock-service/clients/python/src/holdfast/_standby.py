@@ -1,8 +1,7 @@
 """Until its wait ends, an acquire retries overload, and a standby all that time can cure."""
 
-import asyncio
 import time
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Callable
 from typing import Any
 
 from ._acquire import Terms
@@ -10,7 +9,7 @@ from ._connections import Connections
 from ._errors import ClientClosedError, HoldfastError, OutcomeUnknownError, UnavailableError
 from ._holds import Hold
 from ._lease import give_back
-from ._loop import Loop, backoff, now_nanos
+from ._scheduler import Cancelled, Scheduler, Task, backoff, now_nanos, sleep
 from ._shutdown import LOOK_SECONDS, MainThread
 from ._threads import log
 
@@ -38,7 +37,7 @@ class Retries:
         report("standing by for %s until the service is available: %s", self._terms.names, error)
         self._failures += 1
         pause = backoff(self._failures, PAUSE_SECONDS_FIRST, PAUSE_SECONDS_MAX)
-        await asyncio.sleep(min(left, pause))
+        await sleep(min(left, pause))
         return True
 
     def _is_retried(self, error: HoldfastError) -> bool:
@@ -53,24 +52,24 @@ class Retries:
 class Standbys:
     """Withdraws a client's standbys when the program stops: no signal reaches their threads."""
 
-    def __init__(self, loop: Loop) -> None:
+    def __init__(self, loop: Scheduler) -> None:
         self._loop = loop
         self._main = MainThread()
-        self._tasks: set[asyncio.Task[Any]] = set()
-        self._watching: asyncio.Task[None] | None = None
+        self._tasks: set[Task[Any]] = set()
+        self._watching: Task[None] | None = None
 
-    async def unless_stopped(self, acquire: Awaitable[list[Hold]]) -> list[Hold]:
-        task = asyncio.current_task()
+    async def unless_stopped(self, acquire: Callable[[], Awaitable[list[Hold]]]) -> list[Hold]:
+        task = self._loop.running
         assert task
         self._tasks.add(task)
-        if self._watching is None or self._watching.done():
+        if self._watching is None or self._watching.done:
             self._watching = self._loop.spawn(self._watch())
         try:
-            holds = await acquire
+            holds = await acquire()
             if not self._main.was_stopped():
                 return holds
             give_back(holds)
-        except asyncio.CancelledError:
+        except Cancelled:
             if not self._main.was_stopped():
                 raise
         finally:
@@ -82,6 +81,6 @@ class Standbys:
             if not self._tasks:
                 self._main = MainThread()  # Its frames would keep their variables alive.
                 return
-            await asyncio.sleep(LOOK_SECONDS)
+            await sleep(LOOK_SECONDS)
         for task in self._tasks:
             task.cancel()

@@ -1,7 +1,7 @@
 """Threads and waits that work the same with and without gevent.
 
 gevent turns threads into greenlets of one thread. The client's loop needs a real thread: there it
-runs while the application computes, and the application does not see it as its own running loop.
+runs while the application computes.
 Callers and callbacks stay greenlets. A process may be patched after this module is imported.
 """
 
@@ -16,10 +16,11 @@ import threading
 import time
 import weakref
 from _queue import Empty, SimpleQueue
+from collections import deque
 from collections.abc import Callable, Coroutine, Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import contextmanager, suppress
 from functools import partial
-from typing import Any, Generic, TypeVar
+from typing import Any, ClassVar, Generic, TypeVar
 
 from ._errors import ClientClosedError, RefusedError
 
@@ -90,42 +91,50 @@ def start_thread(name: str, action: Callable[[], object]) -> threading.Thread | 
 class Outcome(Generic[T]):
     """A value that is set once. It takes no lock, so signal handlers and destructors may use it."""
 
+    __slots__ = ("_listeners", "_values", "done")
+
     def __init__(self) -> None:
+        self.done = False
         self._values: list[T] = []
-        self._listeners: dict[object, Callable[[], object]] = {}
+        self._listeners: dict[Callable[[], object], bool] = {}
 
-    def done(self) -> bool:
-        return bool(self._values)
-
+    @property
     def value(self) -> T:
         return self._values[0]
 
     def set(self, value: T) -> None:
-        """Does nothing if there is a value already."""
-        if not self._values:
+        """Keeps the value if there is one already."""
+        if not self.done:
             self._values.append(value)
-        self._notify()
+            self.done = True
+        if self._listeners:
+            for listener in list(self._listeners):
+                if self._listeners.pop(listener, False):
+                    listener()
 
-    def subscribe(self, listener: Callable[[], object]) -> object:
+    def subscribe(self, listener: Callable[[], object]) -> None:
         """The listener is called once, in any thread, and must not block."""
-        key = object()
-        self._listeners[key] = listener
-        if self._values:
-            self._notify()
-        return key
+        self._listeners[listener] = True
+        if self.done:
+            self.set(self.value)
+
+    def unsubscribe(self, listener: Callable[[], object]) -> None:
+        self._listeners.pop(listener, False)
 
     @contextmanager
     def subscribed(self, listener: Callable[[], object]) -> Iterator[None]:
-        key = self.subscribe(listener)
         try:
+            self.subscribe(listener)
             yield
         finally:
-            self._listeners.pop(key, None)
+            self.unsubscribe(listener)
 
-    def _notify(self) -> None:
-        for key in list(self._listeners):
-            if listener := self._listeners.pop(key, None):
-                listener()
+
+def all_done(outcomes: list[Outcome[None]]) -> bool:
+    for outcome in outcomes:  # noqa: SIM110 - a generator costs several times as much
+        if not outcome.done:
+            return False
+    return True
 
 
 def wait(*outcomes: Outcome[Any], timeout: float = math.inf) -> None:
@@ -133,16 +142,20 @@ def wait(*outcomes: Outcome[Any], timeout: float = math.inf) -> None:
     if sys.is_finalizing():
         return
     end, pid = time.monotonic() + timeout, os.getpid()
-    wake, sleep = _sleeper()
-    with ExitStack() as subscriptions:
+    sleeper = _SleepingGreenlet() if waits_by_yielding() else _SleepingThread()
+    wake = sleeper.wake
+    try:
         for outcome in outcomes:
-            subscriptions.enter_context(outcome.subscribed(wake))
-        while not any(outcome.done() for outcome in outcomes):
-            left = end - time.monotonic()
-            if left <= 0 or os.getpid() != pid:
+            outcome.subscribe(wake)
+        while (left := end - time.monotonic()) > 0:
+            if sleeper.sleep(min(left, WAIT_SLICE_SECONDS)):
                 return
-            with suppress(Empty):
-                sleep(timeout=min(left, WAIT_SLICE_SECONDS))
+            if os.getpid() != pid or any(it.done for it in outcomes):
+                return
+    finally:
+        sleeper.leave()
+        for outcome in outcomes:
+            outcome.unsubscribe(wake)
 
 
 def waits_by_yielding() -> bool:
@@ -151,37 +164,121 @@ def waits_by_yielding() -> bool:
     return bool(gevent and gevent.getcurrent() is not gevent.get_hub())
 
 
-def _sleeper() -> tuple[Callable[[], object], Callable[..., object]]:
-    """A function that any thread may call to end a sleep, and the sleep."""
-    if waits_by_yielding():
+class _SleepingGreenlet:
+    def __init__(self) -> None:
         event = importlib.import_module("gevent.event").Event()
-        return partial(_gevent().get_hub().loop.run_callback_threadsafe, event.set), event.wait
-    queue: SimpleQueue[None] = SimpleQueue()
-    return partial(queue.put, None), queue.get
+        self.wake = partial(_gevent().get_hub().loop.run_callback_threadsafe, event.set)
+        self.sleep: Callable[[float], bool] = event.wait
+
+    def leave(self) -> None:
+        pass
+
+
+class _SleepingThread:
+    """The threads that a client wakes pass that on one by one, or all would fight for the GIL.
+
+    If a signal handler holds one of them up, the others go on after their slice of the wait.
+    """
+
+    due: ClassVar[deque["_SleepingThread"]] = deque()
+
+    def __init__(self) -> None:
+        self._bell: SimpleQueue[bool] = SimpleQueue()
+        self._has_left = False
+
+    def wake(self) -> None:
+        if is_client_thread():
+            self.due.append(self)
+        else:
+            self._bell.put(True)
+
+    def sleep(self, seconds: float) -> bool:
+        """Whether it was woken."""
+        try:
+            return self._bell.get(timeout=seconds)
+        except Empty:
+            return False
+
+    def leave(self) -> None:
+        self._has_left = True
+        self.wake_next()
+
+    @classmethod
+    def wake_next(cls) -> None:
+        while cls.due:
+            try:
+                sleeper = cls.due.popleft()
+            except IndexError:  # Another thread was faster.
+                return
+            sleeper._bell.put(True)
+            if not sleeper._has_left:
+                return
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_SleepingThread.due.clear)
 
 
 async def wait_async(*outcomes: Outcome[Any], timeout: float = math.inf) -> None:
     """As `wait`, for a task of the application's event loop."""
     loop = asyncio.get_running_loop()
-    woken = asyncio.Event()
-
-    def wake() -> None:
-        with suppress(RuntimeError):  # The loop is closed.
-            loop.call_soon_threadsafe(woken.set)
-
-    with ExitStack() as subscriptions:
-        if timeout < math.inf:
-            subscriptions.callback(loop.call_later(timeout, woken.set).cancel)
-        for outcome in outcomes:
-            subscriptions.enter_context(outcome.subscribed(wake))
-        await woken.wait()
-
-
-def running_loop() -> asyncio.AbstractEventLoop | None:
+    woken = loop.create_future()
+    wake = partial(_wake_task, woken)
+    timer = loop.call_later(timeout, _resolve, [woken]) if timeout < math.inf else None
     try:
-        return asyncio.get_running_loop()
-    except RuntimeError:
-        return None
+        for outcome in outcomes:
+            outcome.subscribe(wake)
+        await woken
+    finally:
+        if timer:
+            timer.cancel()
+        for outcome in outcomes:
+            outcome.unsubscribe(wake)
+
+
+_client_thread = native("_thread", "_local")()
+"""On a client's thread, `woken` has the waits of tasks that have ended since `wake_callers`."""
+
+
+def become_client_thread() -> None:
+    """From now on, the waits that this thread ends go on until it calls `wake_callers`."""
+    _client_thread.woken = []
+
+
+def is_client_thread() -> bool:
+    return hasattr(_client_thread, "woken")
+
+
+def wake_callers() -> None:
+    if _client_thread.woken:
+        waits, _client_thread.woken = _client_thread.woken, []
+        _wake_loops(waits)
+    _SleepingThread.wake_next()
+
+
+def _wake_task(woken: "asyncio.Future[None]") -> None:
+    if is_client_thread():
+        _client_thread.woken.append(woken)
+    else:
+        _wake_loops([woken])
+
+
+def _wake_loops(waits: list["asyncio.Future[None]"]) -> None:
+    by_loop: dict[asyncio.AbstractEventLoop, list[asyncio.Future[None]]] = {}
+    for woken in waits:
+        by_loop.setdefault(woken.get_loop(), []).append(woken)
+    for loop, own in by_loop.items():
+        with suppress(RuntimeError):  # The loop is closed.
+            loop.call_soon_threadsafe(_resolve, own)
+
+
+def _resolve(waits: list["asyncio.Future[None]"]) -> None:
+    for woken in waits:
+        if not woken.done():
+            woken.set_result(None)
+
+
+running_loop: Callable[[], asyncio.AbstractEventLoop | None] = asyncio._get_running_loop
 
 
 def running_task() -> object:

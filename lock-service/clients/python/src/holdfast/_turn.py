@@ -10,7 +10,6 @@ from . import _arguments
 from ._acquire import Terms
 from ._cover import Cover
 from ._errors import AcquireTimeoutError, DeadlockError
-from ._frames import stack_from
 from ._guard import Guard, NoSecondAcquire, Source
 from ._results import refuse_unstarted
 from ._waiter import Claim
@@ -46,13 +45,13 @@ class Turn:
         return result
 
     def __enter__(self) -> "Turn":
-        self._claim = Claim(stack_from(sys._getframe().f_back))
+        self._claim = Claim(sys._getframe().f_back)
         with self._asking():
             self.cover = self._source._cover(self._claim)
         return self
 
     async def __aenter__(self) -> "Turn":
-        self._claim = Claim(stack_from(sys._getframe().f_back))
+        self._claim = Claim(sys._getframe().f_back)
         with self._asking():
             self.cover = await self._source._cover_async(self._claim)
         return self

@@ -9,9 +9,10 @@ because the next request waits for it as a leftover.
 
 import itertools
 from contextvars import ContextVar
+from types import FrameType
 
-from ._frames import Frame
-from ._threads import Outcome, running_task
+from ._frames import Call, calls_entering, stack_from
+from ._threads import Outcome, all_done, running_task
 
 _numbers = itertools.count(1)
 _latest: ContextVar[tuple["Claim", ...]] = ContextVar("holdfast-claims", default=())
@@ -21,46 +22,45 @@ _latest: ContextVar[tuple["Claim", ...]] = ContextVar("holdfast-claims", default
 class Claim:
     """A block's request, and then its holds, under a name."""
 
-    def __init__(self, calls: list[Frame]) -> None:
-        """`calls` is the stack from which the block is entered."""
-        self._enders = _enders(calls)
-        self._task = running_task()
+    def __init__(self, frame: FrameType | None) -> None:
+        """`frame` is the caller of `__enter__`; None for a request without a block."""
+        self.calls = calls_entering(frame)
+        self.task = running_task()
+        self._enders = _enders(self.calls)
         self.holds: list[Outcome[None]] | None = None
         """Set as its holds are given up; None until the outcome of the request is known."""
         self.waiter: str | None = None
         if not self._enders:
             return
-        claims = tuple(it for it in _latest.get() if not it._is_gone())
-        present = {id(it.frame) for it in calls} | set(map(id, self._enders)) if claims else set()
-        if not all(it._encloses(self, present) for it in claims):
-            claims = ()
+        claims = [it for it in _latest.get() if not it._is_gone()]
+        if claims:
+            present = {*map(id, stack_from(frame)), *map(id, self._enders)}
+            if not all(it._encloses(self, present) for it in claims):
+                claims = []
         self.waiter = claims[0].waiter if claims else str(next(_numbers))
         _latest.set((*claims, self))
 
     def leave(self) -> None:
         """The block has ended, though its holds may last."""
-        self._enders = []
+        self.calls, self._enders = [], []
 
     def _encloses(self, inner: "Claim", present: set[int]) -> bool:
-        return self._task == inner._task and not present.isdisjoint(map(id, self._enders))
+        return self.task == inner.task and not present.isdisjoint(map(id, self._enders))
 
     def _is_gone(self) -> bool:
-        return self.holds is not None and all(it.done() for it in self.holds)
+        return self.holds is not None and all_done(self.holds)
 
 
-def _enders(calls: list[Frame]) -> list[object]:
+def _enders(calls: list[Call]) -> list[object]:
     """The `with` statements and the ExitStack that must proceed for the block to end.
 
     A statement may enter the lock through wrappers and `contextmanager` generators. Nothing is
     known about the end of a block that other code enters.
     """
     enders: list[object] = []
-    for call, caller in itertools.zip_longest(calls, calls[1:]):
+    for call in calls:
         if call.exit_stack is not None:
             return [*enders, call.exit_stack]
-        if call.is_entering():
+        if call.is_entering:
             enders.append(call.frame)
-        is_driven = call.is_generator() and caller and caller.is_enter_method()
-        if not (is_driven or call.is_enter_method()):
-            break
     return enders
