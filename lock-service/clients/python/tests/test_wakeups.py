@@ -1,5 +1,6 @@
 """The threads that a client wakes pass that on."""
 
+import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
@@ -30,3 +31,12 @@ class WakeupTest(unittest.TestCase):
             threads.submit(end_the_waits).result(TIMEOUT)
             for waiting in waits:
                 waiting.result(TIMEOUT)
+
+    def test_a_caller_that_comes_late_does_not_run_the_listeners_of_the_core(self) -> None:
+        outcome: _threads.Outcome[None] = _threads.Outcome()
+        ran_in = []
+        with ThreadPoolExecutor(1) as caller:
+            outcome.subscribe(lambda: caller.submit(_threads.wait, outcome).result(TIMEOUT))
+            outcome.subscribe(lambda: ran_in.append(threading.current_thread()))
+            outcome.set(None)
+        self.assertEqual(ran_in, [threading.current_thread()])

@@ -115,8 +115,8 @@ class Outcome(Generic[T]):
     def subscribe(self, listener: Callable[[], object]) -> None:
         """The listener is called once, in any thread, and must not block."""
         self._listeners[listener] = True
-        if self.done:
-            self.set(self.value)
+        if self.done and self._listeners.pop(listener, False):
+            listener()
 
     def unsubscribe(self, listener: Callable[[], object]) -> None:
         self._listeners.pop(listener, False)
