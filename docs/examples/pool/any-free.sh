@@ -3,6 +3,7 @@
 #   holdfast lock gpus --semaphore 4 -- ./any-free.sh '0 1 2 3' ./train.sh
 # The semaphore is the queue. Its holder finds one member free, and runs the command under that member's lock.
 # If you change --ttl or --grace for the semaphore, change them below too.
+# Each busy member is reported as a skip on standard error. SIGHUP, SIGUSR1 and SIGUSR2 end this script and the job.
 members=$1
 shift
 while :; do
