@@ -76,7 +76,7 @@ class Threads(Host):
 
     def interrupt(self, _: int, frame: FrameType | None) -> None:
         """Only where the thread blocks: no `with` statement survives an exception at any point."""
-        if frame and frame.f_code.co_name in ("wait", "work") and self.is_armed:
+        if frame and frame.f_code.co_name in ("sleep", "work") and self.is_armed:
             self.is_armed = False
             raise Interrupt
         if self.is_armed:
