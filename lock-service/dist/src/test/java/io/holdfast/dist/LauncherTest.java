@@ -177,6 +177,28 @@ class LauncherTest {
   }
 
   @Test
+  void twoCommandsThatPrepareAtOnceBothSucceedAndTrainOnce() throws IOException {
+    String java =
+        ">>\"$0.runs\"; sleep 0.2; for o; do case $o in -XX:ArchiveClassesAtExit=* |"
+            + " -XX:SharedArchiveFile=* | -XX:DumpLoadedClassList=*) echo A >\"${o#*=}\" ;; esac; done";
+
+    assertThat(seenByJava("echo $(sh $0 prepare && echo ok & sh $0 prepare && echo ok)", java))
+        .isEqualTo("ok ok");
+    // One run for the peer's archive, two for that of the clients.
+    assertThat(Files.readAllLines(home.resolve("runtime/bin/java.runs"))).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-Xms4m", "-Xmx4m", "-Xmn2m", "-XX:InitialHeapSize=4m", "-XX:+UseZGC"})
+  void aJobsWrapperLeavesTheHeapToACallerWhoSizesIt(String own) throws IOException {
+    assertThat(options("lock", "")).contains("-XX:NewSize=4m");
+    assertThat(options("lock", own)).doesNotContain("-XX:NewSize=4m");
+    assertThat(seenByJava("JAVA_TOOL_OPTIONS=" + own + " sh $0 lock", "$*"))
+        .contains("Main lock")
+        .doesNotContain("-XX:NewSize");
+  }
+
+  @Test
   void aCommandThatIsNotInstalledSaysWhereToFindIt() throws IOException {
     assertThat(seenByJava("sh $0 check 2>&1", "")).contains("not installed", "Debian package");
     assertThat(seenByJava("sh $0 compare 2>&1", "")).contains("in a checkout");
