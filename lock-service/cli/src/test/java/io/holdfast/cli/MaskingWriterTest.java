@@ -25,6 +25,14 @@ class MaskingWriterTest {
   }
 
   @Test
+  void aProgressLineKeepsItsCarriageReturnAndACellNoLineEnd() {
+    StringWriter out = new StringWriter();
+    MaskingWriter.aroundProgress(new PrintWriter(out)).print("\ra\tb\n");
+    assertThat(out).hasToString("\ra\\u0009b\n");
+    assertThat(MaskingWriter.masked("a\r\nb")).isEqualTo("a\\u000d\\u000ab");
+  }
+
+  @Test
   void maskedJsonHasTheSameValue() throws Exception {
     ObjectMapper json = new ObjectMapper();
     String masked = written(json.writeValueAsString("\\" + INVISIBLE));

@@ -1,10 +1,13 @@
 package io.holdfast.cli.http;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.MemberRole;
 import io.holdfast.api.PeerRole;
@@ -12,8 +15,7 @@ import io.holdfast.api.ProtocolCodec;
 import io.holdfast.api.ProtocolException;
 import io.holdfast.api.Reply;
 import io.holdfast.api.WireNamed;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.io.IOException;
 
 /**
  * Reads response bodies as records. A field that every release sends is required. What a newer peer
@@ -49,22 +51,47 @@ final class Replies {
   }
 
   private static Reply decode(JsonNode body) {
-    JsonNode known = body.deepCopy();
-    replaceUnknown(known.path("peers"), "role", PeerRole.values(), PeerRole.UNKNOWN);
-    // No decision may count on the vote of a member whose role is unknown.
-    replaceUnknown(known.path("members"), "role", MemberRole.values(), MemberRole.LEARNER);
-    // The only mode that admits any number of permits.
-    replaceUnknown(known, "mode", LockMode.values(), LockMode.SEMAPHORE);
-    return ProtocolCodec.decodeReplyBody(HttpApi.text(known).getBytes(StandardCharsets.UTF_8));
+    ByteArrayBuilder bytes = new ByteArrayBuilder();
+    try (JsonGenerator writer = new KnownValues(JSON.createGenerator(bytes))) {
+      JSON.writeTree(writer, body);
+    } catch (IOException e) {
+      throw new IllegalStateException("a JSON tree could not be serialized", e);
+    }
+    return ProtocolCodec.decodeReplyBody(bytes.toByteArray());
   }
 
-  private static void replaceUnknown(
-      JsonNode tree, String field, WireNamed[] known, WireNamed substitute) {
-    for (JsonNode parent : tree.findParents(field)) {
-      String name = parent.path(field).textValue();
-      if (name != null && Arrays.stream(known).noneMatch(it -> it.wireName().equals(name))) {
-        ((ObjectNode) parent).put(field, substitute.wireName());
+  /** Writes a substitute for each role and mode that this version does not know. */
+  private static final class KnownValues extends JsonGeneratorDelegate {
+    KnownValues(JsonGenerator target) {
+      super(target, /* delegateCopyMethods= */ false);
+    }
+
+    @Override
+    public void writeString(String text) throws IOException {
+      super.writeString(known(getOutputContext(), text));
+    }
+
+    private static String known(JsonStreamContext place, String text) {
+      if ("mode".equals(place.getCurrentName())) {
+        // The only mode that admits any number of permits.
+        return oneOf(text, LockMode.values(), LockMode.SEMAPHORE);
       }
+      if (!"role".equals(place.getCurrentName())) {
+        return text;
+      }
+      // No decision may count on the vote of a member whose role is unknown.
+      return place.pathAsPointer().matchesProperty("members")
+          ? oneOf(text, MemberRole.values(), MemberRole.LEARNER)
+          : oneOf(text, PeerRole.values(), PeerRole.UNKNOWN);
+    }
+
+    private static String oneOf(String name, WireNamed[] known, WireNamed substitute) {
+      for (WireNamed value : known) {
+        if (value.wireName().equals(name)) {
+          return name;
+        }
+      }
+      return substitute.wireName();
     }
   }
 }

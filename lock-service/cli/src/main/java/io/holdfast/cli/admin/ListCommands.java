@@ -2,6 +2,7 @@ package io.holdfast.cli.admin;
 
 import io.holdfast.api.Holder;
 import io.holdfast.api.LockRow;
+import io.holdfast.api.Reply;
 import io.holdfast.api.SessionRow;
 import io.holdfast.cli.common.Connection;
 import io.holdfast.cli.common.ExitCodes;
@@ -53,25 +54,40 @@ public final class ListCommands {
     public Integer call() throws InterruptedException {
       PrintWriter out = spec.commandLine().getOut();
       AdminClient admin = connection.admin();
-      Table table =
-          prefix.isEmpty()
-              ? new Table("LOCK", "KIND", "TOKEN", "HOLDERS", "WAITING")
-              : LockUsers.table();
-      List<Response<LockRow>> locks = new ArrayList<>();
-      admin.eachLock(prefix, locks::add);
-      for (Response<LockRow> lock : locks) {
-        if (json) {
-          out.println(prefix.isEmpty() ? lock.json() : admin.lock(lock.reply().lock()).json());
-        } else if (prefix.isEmpty()) {
-          addSummary(table, lock.reply());
-        } else {
-          LockUsers.addRows(table, admin.lock(lock.reply().lock()).reply());
-        }
-      }
+      Table table = prefix.isEmpty() ? summaries(admin, out) : details(admin, out);
       if (!json) {
         table.print(out);
       }
       return ExitCodes.OK;
+    }
+
+    private Table summaries(AdminClient admin, PrintWriter out) throws InterruptedException {
+      Table table = new Table("LOCK", "KIND", "TOKEN", "HOLDERS", "WAITING");
+      admin.eachLock(
+          prefix,
+          lock -> {
+            if (json) {
+              out.println(lock.json());
+            } else {
+              addSummary(table, lock.reply());
+            }
+          });
+      return table;
+    }
+
+    private Table details(AdminClient admin, PrintWriter out) throws InterruptedException {
+      Table table = LockUsers.table();
+      List<String> names = new ArrayList<>();
+      admin.eachLock(prefix, lock -> names.add(lock.reply().lock()));
+      for (String name : names) {
+        Response<Reply.LockState> lock = admin.lock(name);
+        if (json) {
+          out.println(lock.json());
+        } else {
+          LockUsers.addRows(table, lock.reply());
+        }
+      }
+      return table;
     }
 
     private static void addSummary(Table table, LockRow lock) {

@@ -26,7 +26,7 @@ public final class Table {
   }
 
   public void row(Object... cells) {
-    List<String> row = new ArrayList<>();
+    List<String> row = new ArrayList<>(cells.length);
     for (Object cell : cells) {
       row.add(MaskingWriter.masked(String.valueOf(cell)));
     }
@@ -60,7 +60,8 @@ public final class Table {
           line.append(cell).append(i < columns - 1 ? padding : "");
         }
       }
-      out.println(line);
+      out.print(line.append(System.lineSeparator())); // println would flush each line
     }
+    out.flush();
   }
 }
