@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Whole runs on one host, which is this machine, against the correct server of chaos/defects. */
+/** Whole runs whose hosts are this machine, against the correct server of chaos/defects. */
 @Tag("slow")
 class LocalHostIT {
   private static final String DESCRIPTOR =
@@ -83,6 +83,33 @@ class LocalHostIT {
     assertThat(said.toString()).contains("began freeze on peer 1", "'verify' passed: State:");
     assertThat(work.resolve("steps")).content().matches("(begin\nverify\nend\n)+");
     assertLocksHadThePrefixAndTheServerIsDownAgain();
+  }
+
+  @Test
+  void ownFaultThatEndsAnotherServerMakesTheRunUnknown() throws IOException {
+    Files.writeString(
+        file,
+        """
+        {"name": "pair", "hosts": ["127.0.0.1", "127.0.0.2"], "shell": "env ON={{name}} sh", "port": %d,
+         "start": "touch pid{{peer}}; while [ -e pid{{peer}} ]; do python3 server.py --host={{host}} --port={{port}} --peer={{peer}} --data=. >>log 2>&1 & echo $! >pid{{peer}}; wait; done",
+         "stop": "pid=$(cat pid{{peer}}); rm pid{{peer}}; kill $pid", "find": "cat pid{{peer}}",
+         "driver": "python3 driver.py", "promises": ["tokens", "leases"],
+         "faults": {"stray": {"on": "host",
+           "begin": "kill $(cat pid$((3 - {{peer}})))", "verify": "true", "end": "true"}}}"""
+            .formatted(Ports.reserve()));
+
+    int exit =
+        run(
+            "--system=" + file,
+            "--out=" + work.resolve("runs"),
+            "--faults=stray",
+            "--workload=fenced-lock",
+            "--client-processes=1",
+            "--time-limit=4s",
+            "--every=3s");
+
+    assertThat(exit).as("%s", said).isEqualTo(RunExit.UNKNOWN);
+    assertThat(said.toString()).contains("a server that stray did not hit ended under it");
   }
 
   @Test
