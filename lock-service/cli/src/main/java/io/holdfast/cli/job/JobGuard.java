@@ -39,7 +39,9 @@ final class JobGuard {
    *
    * <p>A look misses a process that is started meanwhile, and the variables of one that is in
    * {@code exec}. So the job is gone after an empty look during which no process of the host has
-   * forked or been in {@code exec}, or else after three empty looks.
+   * forked or been in {@code exec}. The first such look has three tries; otherwise the job is gone
+   * after three empty looks, 0.1 s apart. A list of {@code /proc} can miss both a parent that ends
+   * and its child, so the guard also tries each process number that was given out meanwhile.
    *
    * <p>A shell cannot read with a time limit. So a clock writes the time into the same pipe. A time
    * after the limit then proves that no later limit was written before it, however slowly the shell
@@ -156,13 +158,31 @@ final class JobGuard {
       any_in_exec() { # It has memory, but no code yet.
         grep -qsE '\\) ([^ ]+ ){20}[1-9][0-9]* [0-9]+ [0-9]+ 0 ' /proc/[0-9]*/stat
       }
-      is_gone() {
-        census=
-        [ "$found" != ' ' ] || take_census
+      read_newest() { read -r _ _ _ _ newest </proc/loadavg; }
+      newer_ended() { # than a process number. The child of one that has ended has a number already.
+        process=$1
+        while read_newest && [ "$process" -lt "$newest" ]; do
+          [ ! -e "/proc/$((process += 1))" ] && [ "$process" -lt $(($1 + 100)) ] || return
+        done
+        [ "$process" = "$newest" ]
+      }
+      look_undisturbed() {
+        read_newest
+        since=$newest
+        take_census
         before=$census
         look
+        [ "$found" = ' ' ] && ! any_in_exec && take_census && [ "$census" = "$before" ] && newer_ended "$since"
+      }
+      is_gone() {
+        [ "$found" = ' ' ] || look
+        for _ in 1 2 3; do
+          [ "$found" = ' ' ] || break
+          look_undisturbed && return
+          [ $empty = 0 ] || break
+        done
         [ "$found" = ' ' ] || { empty=0; return 1; }
-        [ $((empty += 1)) -ge 3 ] || { [ "$before" ] && ! any_in_exec && take_census && [ "$census" = "$before" ]; }
+        [ $((empty += 1)) -ge 3 ]
       }
       end_by() { # the times for SIGKILL and for SIGTERM
         told= empty=0
