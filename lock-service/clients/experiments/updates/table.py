@@ -23,6 +23,7 @@ from rig.cluster import WAIT_SECONDS, Cluster, Processes, free_ports, kill, unti
 from rig.host import JAVA, program
 from rig.manual import DOCS, JAVA_SOURCES, UPDATES, require_copy
 from rig.run import parser_of, run
+from updates import late_write
 
 # The language and the pool of each row. An instance gets three times as many requests at once.
 ROWS = {
@@ -126,6 +127,7 @@ def experiment(cluster: Cluster, options: Namespace) -> bool:
     sql(f"create table accounts (id bigserial primary key, balance {number}, fence {number})")
     print("| Recipe | Requests at once | Without the lock | With it | With a killed leader |")
     passed = [row(name, cluster) for name in options.rows]
+    passed.append(late_write.loses_nothing(sql))
     spring_log = options.directory / "spring.log"
     if "spring" in options.rows and "Protect an update" in spring_log.read_text():
         print("spring: FAILED, the starter warns of its own recipe")

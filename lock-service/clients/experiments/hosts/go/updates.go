@@ -22,6 +22,9 @@ func addOne(ctx context.Context, db *sql.DB, id string, token int64) error {
 		return err
 	}
 	defer tx.Rollback()
+	if _, err := tx.ExecContext(ctx, "update accounts set fence = $1 where id = $2 and fence < $1", token, id); err != nil {
+		return err
+	}
 	var balance int64
 	if err := tx.QueryRowContext(ctx, "select balance from accounts where id = $1", id).Scan(&balance); err != nil {
 		return err

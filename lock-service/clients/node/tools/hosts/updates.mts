@@ -11,6 +11,7 @@ async function addOne(id: string, token: number): Promise<void> {
   const db = await pool.connect();
   try {
     await db.query("begin");
+    await db.query("update accounts set fence = $1 where id = $2 and fence < $1", [token, id]);
     const read = "select balance from accounts where id = $1";
     const [account] = (await db.query<{ balance: string }>(read, [id])).rows;
     if (!account) throw new Error("no such account");

@@ -88,6 +88,7 @@ class ClientPageTest {
 
         static void transfer(long one, long other) {}
         static void inTransaction(Runnable work) { work.run(); }
+        static void storeToken(Connection connection, long id, long token) {}
         static long readBalance(Connection connection, long id) { return 0; }
         static void writeBalance(Connection connection, long id, long balance, long token) {}
         static void callSupplier() {}

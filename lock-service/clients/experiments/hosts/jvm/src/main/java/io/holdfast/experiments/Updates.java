@@ -48,6 +48,7 @@ record Updates(HoldfastClient client, DataSource dataSource) {
       try (Connection connection = dataSource.getConnection()) {
         connection.setAutoCommit(false);
         try {
+          storeToken(connection, id, lease.token());
           long balance = readBalance(connection, id);
           writeBalance(connection, id, balance + 1, lease.token());
           connection.commit();
@@ -64,6 +65,16 @@ record Updates(HoldfastClient client, DataSource dataSource) {
       connection.setAutoCommit(false);
       writeBalance(connection, id, readBalance(connection, id) + 1, 0);
       connection.commit();
+    }
+  }
+
+  private static void storeToken(Connection connection, long id, long token) throws SQLException {
+    try (PreparedStatement update =
+        connection.prepareStatement("update accounts set fence = ? where id = ? and fence < ?")) {
+      update.setLong(1, token);
+      update.setLong(2, id);
+      update.setLong(3, token);
+      update.executeUpdate();
     }
   }
 
