@@ -16,7 +16,7 @@ from test_periods import GRANT, PERIOD
 from test_protocol import ScriptedTest
 from test_service import ENDPOINTS, TIMEOUT, WithService
 
-from holdfast import Client, ClientClosedError, Lease, LeaseLostError
+from holdfast import Client, ClientClosedError, Lease, LeaseLostError, OutcomeUnknownError
 from holdfast._threads import wait
 from holdfast._waiter import Claim
 
@@ -247,6 +247,26 @@ class ClosingTest(WithService):
             self.assertTrue(self.is_held())
             self.assertEqual((it.communicate(timeout=TIMEOUT), it.returncode), (("", ""), 0))
         self.assertFalse(self.is_held())
+
+
+class ReleaseInFlightTest(ScriptedTest):
+    @patch("holdfast._closing.ANSWER_SECONDS_MAX", TIMEOUT)
+    def test_the_session_ends_after_the_answer(self) -> None:
+        releasing = self.threads.submit(self.lease().release)
+        release = self.peer.expect("release")
+        self.client._current.close()
+        self.peer.refuse(release, "unauthorized")  # The retry shows that closing has waited.
+        self.expect_release(1)
+        releasing.result(TIMEOUT)
+        self.client.close()
+        self.assertEqual(self.peer.seen[-1]["op"], "closeSession")
+
+    def test_the_session_is_closed_if_no_answer_comes(self) -> None:
+        releasing = self.threads.submit(self.lease().release)
+        self.peer.expect("release")
+        self.client.close()
+        self.assertIsInstance(releasing.exception(TIMEOUT), OutcomeUnknownError)
+        self.assertEqual(self.peer.seen[-1]["op"], "closeSession")
 
 
 class RefusalTest(ScriptedTest):

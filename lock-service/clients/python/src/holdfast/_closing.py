@@ -2,6 +2,7 @@
 
 That frees its locks and records its runs as lost. So it comes after the work that runs under them,
 after the releases that keep a lock or end a run, and after the withdrawal of waits for a period.
+The application's other releases get a short time for their answers, which their callers wait for.
 """
 
 import time
@@ -14,6 +15,9 @@ from ._link import Call, SessionEndedError
 from ._scheduler import first, sleep
 from ._session import Session
 from ._threads import Outcome, log
+
+ANSWER_SECONDS_MAX = 1.0
+"""The wait for ordinary releases is short, since the end of the session frees their locks too."""
 
 
 async def close_session(session: Session) -> None:
@@ -29,6 +33,9 @@ async def close_session(session: Session) -> None:
         log.warning("the release of %s is not confirmed, so its work may run again", names)
         return
     deadline = time.monotonic() + timeout / 3
+    answers_due = time.monotonic() + min(ANSWER_SECONDS_MAX, timeout / 6)
+    for release in holds.requested_releases():
+        await first(release, until=answers_due)
     for withdrawal in list(session.period_withdrawals):
         await first(withdrawal, until=deadline)
     await _confirm_releases(session, deadline)  # These give back what the withdrawals have found.

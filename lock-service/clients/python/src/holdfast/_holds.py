@@ -234,6 +234,10 @@ class Holds:
         holds = self._releasing.values()
         return [it for it in holds if it.kept_for or it.period or it.outcome or it.is_stopped]
 
+    def requested_releases(self) -> list[Task[HoldfastError | None]]:
+        """Those in flight that the application has asked for."""
+        return [it.release for it in self._releasing.values() if it.released and it.release]
+
     def end_all(self, reason: LossReason) -> None:
         while self.leases:
             _, hold = self.leases.popitem()
