@@ -55,6 +55,7 @@ nav:
       - Performance:
           - performance.md
           - generated/performance.md
+          - generated/performance-usage.md
           - generated/performance-burst.md
           - generated/performance-zones.md
           - generated/performance-links.md
