@@ -160,7 +160,7 @@ func (f *file) text() ([]byte, error) {
 	}
 	text, isValid := decode(content)
 	if !isValid {
-		return nil, invalid("%s is not valid UTF-8, nor UTF-16 with a byte order mark", f.name)
+		return nil, invalid("%s is binary, or it is not valid UTF-8, nor UTF-16 with a byte order mark", f.name)
 	}
 	return text, nil
 }

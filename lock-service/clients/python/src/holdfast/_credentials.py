@@ -164,7 +164,7 @@ def _decode(content: bytes) -> str:
     try:
         return content.decode("utf-16" if is_wide else "utf-8-sig")
     except UnicodeDecodeError:
-        raise ValueError("it is not UTF-8 text, nor UTF-16 with a byte order mark") from None
+        raise ValueError("it is binary, or not UTF-8 or UTF-16 with a byte order mark") from None
 
 
 def _read_token(path: str) -> str | None:
