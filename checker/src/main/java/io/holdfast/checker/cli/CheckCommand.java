@@ -64,7 +64,7 @@ public final class CheckCommand {
 
   private Arguments arguments = new Arguments();
   private CheckOptions options = CheckOptions.defaults();
-  private String command = "";
+  private List<String> command = List.of();
 
   /** A file that could not be judged or written, and why. */
   record Failure(String file, String message) {}
@@ -103,9 +103,7 @@ public final class CheckCommand {
       out.print(Arguments.usage());
       return VALID;
     }
-    command =
-        "holdfast check "
-            + Stream.of(words).map(ShellQuotes::word).collect(Collectors.joining(" "));
+    command = List.of(words);
     List<Path> files = new ArrayList<>();
     for (Path path : arguments.paths) {
       try {
@@ -298,7 +296,8 @@ public final class CheckCommand {
     ReportContext context =
         new ReportContext(
             result.file(),
-            command,
+            "holdfast check "
+                + command.stream().map(ShellQuotes::word).collect(Collectors.joining(" ")),
             List.of(
                 new ReportContext.Fact("Format", result.basis().format()),
                 new ReportContext.Fact("Model", result.verdict().model()),

@@ -2,6 +2,7 @@ package io.holdfast.checker.cli;
 
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.Values;
 import io.holdfast.checker.input.Note;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.verdict.Verdict;
@@ -79,11 +80,11 @@ record Checked(
     }
 
     String text() {
-      return TextOutput.grouped(judged)
+      return Values.grouped(judged)
           + " checked, "
-          + TextOutput.grouped(unanswered)
+          + Values.grouped(unanswered)
           + " of unknown outcome, "
-          + TextOutput.grouped(ignored())
+          + Values.grouped(ignored())
           + " without effect or observation";
     }
   }

@@ -1,5 +1,6 @@
 package io.holdfast.checker.cli;
 
+import io.holdfast.checker.history.Values;
 import io.holdfast.checker.input.Note;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
@@ -12,7 +13,6 @@ import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Puts verdicts into words for people. */
@@ -117,12 +117,7 @@ final class TextOutput {
   }
 
   private static String counted(int count, String what) {
-    return grouped(count) + " " + what + (count == 1 ? "" : "s");
-  }
-
-  /** Avoids {@link String#format} where it can: its first use takes longer than a small check. */
-  static String grouped(int count) {
-    return count < 1_000 ? Integer.toString(count) : String.format(Locale.ROOT, "%,d", count);
+    return Values.grouped(count) + " " + what + (count == 1 ? "" : "s");
   }
 
   private static String millis(long nanos) {

@@ -69,6 +69,11 @@ public final class Values {
         : text.substring(0, text.offsetByCodePoints(0, SHOWN_MAX)) + "...";
   }
 
+  /** With commas. The first use of {@link String#format} takes longer than a small check. */
+  public static String grouped(long count) {
+    return count < 1_000 ? Long.toString(count) : String.format(Locale.ROOT, "%,d", count);
+  }
+
   /** The integer that the value is or spells; {@code NONE} for anything else. */
   public static long integer(@Nullable Object value) {
     if (value instanceof String text) {

@@ -1,11 +1,11 @@
 package io.holdfast.checker.input;
 
+import io.holdfast.checker.history.Values;
 import io.holdfast.checker.input.Note.Kind;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -94,7 +94,7 @@ final class Notes {
     }
     tally.advice.forEach(advice -> text.append("; ").append(advice));
     return text.toString()
-        .replace("$count", String.format(Locale.ROOT, "%,d", tally.count))
+        .replace("$count", Values.grouped(tally.count))
         .replace("$line", tally.line == 0 ? "" : line)
         .replace("$examples", String.join(", ", tally.examples) + (tally.more ? ", ..." : ""));
   }

@@ -53,6 +53,7 @@ public final class Review {
   private final @Nullable LockNames lockNames;
 
   private volatile @Nullable List<String> unchecked;
+  private volatile @Nullable List<Note> allNotes;
 
   /** Marks a history as the result of a review, which need not be repeated. */
   private record Reviewed(Review review) implements Function<UnaryOperator<String>, History> {
@@ -390,6 +391,15 @@ public final class Review {
    * What is {@link #unchecked}, and then what was skipped or assumed; show them with the verdict.
    */
   public List<Note> notes() {
+    List<Note> all = allNotes;
+    if (all == null) {
+      all = findNotes();
+      allNotes = all;
+    }
+    return new ArrayList<>(all);
+  }
+
+  private List<Note> findNotes() {
     Notes notes = arrangement.notes.copy();
     if (interpretation != null) {
       noteInterpretation(interpretation, notes);

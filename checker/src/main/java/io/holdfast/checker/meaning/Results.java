@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,9 +132,14 @@ final class Results {
   }
 
   private int[] ids(String function, Outcome outcome) {
-    return IntStream.range(0, draft.size())
-        .filter(id -> draft.outcome(id) == outcome && draft.function(id).equals(function))
-        .toArray();
+    int[] ids = new int[draft.size()];
+    int count = 0;
+    for (int id = 0; id < ids.length; id++) {
+      if (draft.outcome(id) == outcome && draft.function(id).equals(function)) {
+        ids[count++] = id;
+      }
+    }
+    return Arrays.copyOf(ids, count);
   }
 
   private Meaning declaredMeaning(Returns returns, int[] ids) {

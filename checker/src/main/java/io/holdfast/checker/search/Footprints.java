@@ -221,8 +221,7 @@ final class Footprints<S> {
     for (int at = nextOpen(readers, 0, from);
         at >= 0 && invokedAt[readers.operations[at]] <= to;
         at = nextOpen(readers, at + 1, from)) {
-      readersTested++;
-      Deadline.tick();
+      Deadline.tick((int) readersTested++ & Integer.MAX_VALUE);
       if (test.test(readers.operations[at])) {
         return true;
       }

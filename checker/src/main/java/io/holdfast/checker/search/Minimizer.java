@@ -5,6 +5,7 @@ import io.holdfast.checker.search.PartitionSearch.Core;
 import io.holdfast.checker.time.Deadline;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.Consumer;
 
 /**
  * Finds a smallest set of operations that contradict each other.
@@ -48,7 +49,7 @@ final class Minimizer<S> {
   /** Operations that count as certain although they may not belong to the set. */
   private BitSet settled = new BitSet();
 
-  /** The order found by the last search that found one. */
+  /** The last order that was found for a whole beginning of the history. */
   private int[] order = new int[0];
 
   /**
@@ -106,7 +107,7 @@ final class Minimizer<S> {
   }
 
   private Answer contradiction(int end) {
-    return ask(new Problem<>(operations, i -> true, end));
+    return ask(new Problem<>(operations, i -> true, end), found -> order = found.order());
   }
 
   /**
@@ -142,7 +143,7 @@ final class Minimizer<S> {
     BitSet certain = (BitSet) needed.clone();
     certain.or(settled);
     Problem<S> problem = new Problem<>(operations, certain::get, end);
-    return ask(problem, STEPS_PER_RUN) == Answer.NO;
+    return ask(problem, STEPS_PER_RUN, found -> {}) == Answer.NO;
   }
 
   /**
@@ -223,20 +224,20 @@ final class Minimizer<S> {
     for (int i = 0; i < length; i++) {
       certain.set(row[i]);
     }
-    return ask(new Problem<>(operations, certain::get, end));
+    return ask(new Problem<>(operations, certain::get, end), found -> {});
   }
 
-  private Answer ask(Problem<S> problem) {
-    return ask(problem, STEPS_MAX + STEPS_PER_OPERATION_MAX * operations.size());
+  private Answer ask(Problem<S> problem, Consumer<Search<S>> ifFound) {
+    return ask(problem, STEPS_MAX + STEPS_PER_OPERATION_MAX * operations.size(), ifFound);
   }
 
-  private Answer ask(Problem<S> problem, long stepsMax) {
+  private Answer ask(Problem<S> problem, long stepsMax, Consumer<Search<S>> ifFound) {
     try {
       Search<S> search = new Search<>(problem, transitions, budget);
       Search.Progress progress =
           soon.run(() -> run(search, stepsMax)).orElse(Search.Progress.UNFINISHED);
       if (progress == Search.Progress.FOUND) {
-        order = search.order();
+        ifFound.accept(search);
       }
       search.releaseMemory();
       return switch (progress) {

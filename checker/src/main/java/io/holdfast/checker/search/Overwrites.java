@@ -38,12 +38,14 @@ final class Overwrites<S> {
     Arrays.fill(numbers, -1);
     unnamed = new boolean[problem.source.length][];
     int last = -1;
+    int lastInvocation = -1;
     for (int i = 0; i < problem.source.length; i++) {
       numbers[problem.source[i]] = i;
       last = access(i).footprint.excludes() ? Math.max(last, problem.returnedAt[i]) : last;
+      lastInvocation = Math.max(lastInvocation, problem.invokedAt[i]);
     }
     lastExclusion = last;
-    horizon = Arrays.stream(problem.invokedAt).max().orElse(-1);
+    horizon = lastInvocation;
   }
 
   private Access access(int operation) {

@@ -66,7 +66,7 @@ final class Problem<S> {
     int musts = 0;
     int mays = 0;
     for (int i = 0; i < operations.size() && operations.invokedAt[i] < end; i++) {
-      Deadline.tick();
+      Deadline.tick(i);
       boolean returned = operations.returnedAt[i] <= Math.min(end, Operation.NEVER - 1);
       if (operations.readOnly[i] && !(returned && certain.test(i))) {
         continue;
@@ -91,9 +91,8 @@ final class Problem<S> {
       readOnly[i] = operations.readOnly[source[i]];
       doubtful[i] = i >= required || !certain.test(source[i]);
     }
-    byReturn = requiredOf(operations.byReturn);
-    byLastChance =
-        Arrays.stream(requiredOf(operations.byLastChance)).filter(i -> !doubtful[i]).toArray();
+    byReturn = requiredOf(operations.byReturn, true);
+    byLastChance = requiredOf(operations.byLastChance, false);
     slot = new int[required];
     slots = assignSlots();
   }
@@ -119,7 +118,7 @@ final class Problem<S> {
   }
 
   /** The required operations among these, which are given by their numbers in all operations. */
-  private int[] requiredOf(int[] some) {
+  private int[] requiredOf(int[] some, boolean withDoubtful) {
     int[] place = new int[operations.size()];
     Arrays.fill(place, -1);
     for (int i = 0; i < required; i++) {
@@ -128,7 +127,7 @@ final class Problem<S> {
     int[] found = new int[required];
     int count = 0;
     for (int operation : some) {
-      if (place[operation] >= 0) {
+      if (place[operation] >= 0 && (withDoubtful || !doubtful[place[operation]])) {
         found[count++] = place[operation];
       }
     }
