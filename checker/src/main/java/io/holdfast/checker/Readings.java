@@ -120,10 +120,10 @@ final class Readings {
     if (verdict.conclusion() != Conclusion.INVALID || !(model instanceof BuiltIn<?> builtIn)) {
       return declared;
     }
-    Duration time = SECOND_CHECK_TIME.plus(verdict.elapsed().multipliedBy(SECOND_CHECK_FACTOR));
+    long nanos = SECOND_CHECK_TIME.toNanos() + SECOND_CHECK_FACTOR * verdict.elapsed().toNanos();
     Review coarse = review.inCoarsestTimeUnit().orElse(null);
     if (coarse != null
-        && check.apply(form, coarse.history(), deadline.sooner(time.toNanos())).conclusion()
+        && check.apply(form, coarse.history(), deadline.sooner(nanos)).conclusion()
             != Conclusion.INVALID) {
       return declared.ambiguous(
           "not linearizable if the times are nanoseconds, but then a call took less than a microsecond; pass --time-unit with their unit: ns, us, ms or s");
@@ -132,7 +132,7 @@ final class Readings {
     Judgement shown = declared;
     if (!review.assumedMeanings().isEmpty()) {
       certain = review.withoutAssumedMeanings();
-      Verdict rest = check.apply(form, certain.history(), deadline.sooner(time.toNanos()));
+      Verdict rest = check.apply(form, certain.history(), deadline.sooner(nanos));
       if (rest.conclusion() != Conclusion.INVALID) {
         return declared.ambiguous(aboutResults(review, rest.conclusion()));
       }
@@ -150,8 +150,7 @@ final class Readings {
       InitialValues initial = new InitialValues(builtIn, reading.history());
       History started = initial.assumed().orElse(null);
       if (started != null
-          && check.apply(form, started, deadline.sooner(time.toNanos())).conclusion()
-              == Conclusion.VALID) {
+          && check.apply(form, started, deadline.sooner(nanos)).conclusion() == Conclusion.VALID) {
         return declared.ambiguous(initial.advice());
       }
       advice = initial.notes();

@@ -31,6 +31,18 @@ final class ClassTraining {
           INFO  jepsen.util - 0\t:ok\t:read\t1
           """,
           """
+          INFO  jepsen.util - 0\t:invoke\t:write\t1
+          INFO  jepsen.util - 0\t:ok\t:write\t1
+          INFO  jepsen.util - 1\t:invoke\t:write\t2
+          INFO  jepsen.util - 1\t:info\t:write\t:timed-out
+          INFO  jepsen.util - 2\t:invoke\t:write\t2
+          INFO  jepsen.util - 2\t:info\t:write\t:timed-out
+          INFO  jepsen.util - 0\t:invoke\t:cas\t[1 3]
+          INFO  jepsen.util - 0\t:fail\t:cas\t[1 3]
+          INFO  jepsen.util - 0\t:invoke\t:read\tnil
+          INFO  jepsen.util - 0\t:ok\t:read\t1
+          """,
+          """
           {:process 0, :type :invoke, :f :write, :value [1 5], :time 1}
           {:process 1, :type :invoke, :f :read, :value [2 nil], :time 2}
           {:process 0, :type :ok, :f :write, :value [1 5], :time 3}

@@ -8,8 +8,6 @@ import io.holdfast.checker.verdict.Evidence.Undecided;
 import io.holdfast.checker.verdict.Evidence.Unexplained;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -120,8 +118,12 @@ final class TextOutput {
     return Values.grouped(count) + " " + what + (count == 1 ? "" : "s");
   }
 
+  /** Without {@code BigDecimal}, whose first use takes longer than a small check. */
   private static String millis(long nanos) {
-    int decimals = nanos < 10_000_000 ? 2 : 0;
-    return BigDecimal.valueOf(nanos, 6).setScale(decimals, RoundingMode.HALF_UP) + " ms";
+    if (nanos >= 10_000_000) {
+      return (nanos + 500_000) / 1_000_000 + " ms";
+    }
+    long hundredths = (nanos + 5_000) / 10_000;
+    return hundredths / 100 + "." + hundredths / 10 % 10 + hundredths % 10 + " ms";
   }
 }

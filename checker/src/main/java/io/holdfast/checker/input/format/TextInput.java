@@ -2,9 +2,11 @@ package io.holdfast.checker.input.format;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -39,7 +41,7 @@ public record TextInput(
       throws IOException {
     InputStream in = new BufferedInputStream(new Blocking(source, progress), BUFFER_BYTES);
     if (magic(in).startsWith("1f8b")) {
-      in = new BufferedInputStream(new GZIPInputStream(in, BUFFER_BYTES), BUFFER_BYTES);
+      in = new BufferedInputStream(new GZIPInputStream(in, BUFFER_BYTES));
     }
     String magic = magic(in);
     String archive = ARCHIVES.get(magic);
@@ -49,10 +51,9 @@ public record TextInput(
     }
     Encoded text = Encoded.of(in);
     Charset charset = text.charset();
-    in = new BufferedInputStream(text.bytes(), BUFFER_BYTES);
-    in.mark(BUFFER_BYTES);
-    String start = new String(in.readNBytes(BUFFER_BYTES), charset);
-    in.reset();
+    byte[] first = text.bytes().readNBytes(BUFFER_BYTES);
+    String start = new String(first, charset);
+    in = new SequenceInputStream(new ByteArrayInputStream(first), text.bytes());
     rejectNonText(name, start, problems);
     Decoded decoded = new Decoded(in, charset);
     return new TextInput(
