@@ -155,6 +155,7 @@ class EmbeddedJarIT {
     try (Peer shaded = embedded(plans.get(0), all, JAR.toString(), Peer.OWN_CLASS_PATH);
         Peer plain =
             embedded(plans.get(1), ADDRESS_PROPERTIES, Peer.OWN_CLASS_PATH, JAR.toString())) {
+      shaded.await("it bootstraps", () -> shaded.post("/v1/cluster/init", "{}").status() != 503);
       shaded.awaitReady();
       plain.awaitReady();
       plain.lead();

@@ -95,10 +95,19 @@ public final class HoldfastServer implements AutoCloseable {
   }
 
   /**
-   * As {@link #startBootstrapping}, in a JVM that belongs to an application: the peer leaves its
-   * heap and its logging alone.
+   * As {@link #start(Config)}, in a JVM that belongs to an application: the peer leaves its heap
+   * and its logging alone.
    */
   public static HoldfastServer startEmbedded(Config config)
+      throws GatewayException, PrincipalsException {
+    return start(config, LinkFilter.NONE, false, BootstrapMode.ON_REQUEST);
+  }
+
+  /**
+   * As {@link #startEmbedded}, for a single node on free ports. It bootstraps by itself, because no
+   * operator knows its address.
+   */
+  public static HoldfastServer startEmbeddedSingleNode(Config config)
       throws GatewayException, PrincipalsException {
     return start(config, LinkFilter.NONE, false, BootstrapMode.FROM_SNAPSHOT);
   }

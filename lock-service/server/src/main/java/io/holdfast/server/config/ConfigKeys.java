@@ -68,7 +68,7 @@ public final class ConfigKeys {
           "cluster.found",
           bool(),
           false,
-          "For embedded peers and `cluster.auto-init`, which otherwise wait for all of"
+          "For `cluster.auto-init`, which otherwise waits for all of"
               + " `cluster.peers`: set to `true` on one peer to bootstrap while a minority is"
               + " unreachable. Use it for one start only, and never if a missing peer may"
               + " hold data. It has no effect on `holdfast init`.");

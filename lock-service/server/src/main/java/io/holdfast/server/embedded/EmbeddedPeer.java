@@ -66,13 +66,19 @@ public final class EmbeddedPeer implements AutoCloseable {
     return new EmbeddedPeerBuilder();
   }
 
-  static EmbeddedPeer start(Config config, HoldfastClient client, String clientAddress) {
+  static EmbeddedPeer start(
+      Config config, boolean listsPeers, HoldfastClient client, String clientAddress) {
     Path directory = claim(config.get(ConfigKeys.DATA_DIR));
     PeerThreads threads = new PeerThreads("holdfast-embedded-" + config.get(ConfigKeys.PEER_ID));
     // Loading Vert.x turns Netty's leak detection off for the whole JVM.
     ResourceLeakDetector.Level leakDetection = ResourceLeakDetector.getLevel();
     try {
-      HoldfastServer server = threads.start(() -> HoldfastServer.startEmbedded(config));
+      HoldfastServer server =
+          threads.start(
+              () ->
+                  listsPeers
+                      ? HoldfastServer.startEmbedded(config)
+                      : HoldfastServer.startEmbeddedSingleNode(config));
       return new EmbeddedPeer(server, client, threads, directory, clientAddress);
     } catch (RuntimeException | Error failed) {
       threads.awaitTermination();
@@ -110,7 +116,8 @@ public final class EmbeddedPeer implements AutoCloseable {
 
   /**
    * Waits until this peer can serve: the cluster has a leader, and this peer has caught up. A new
-   * cluster is ready when all of its peers have started, an existing one when a majority runs.
+   * cluster of listed peers is ready after {@code holdfast init}, an existing one when a majority
+   * runs.
    *
    * @throws IllegalStateException if the peer is closed or has failed
    */

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Configures and starts an {@link EmbeddedPeer}. With only a directory, the peer is a durable
- * single node on free loopback ports. The environment and system properties are not read. Not
- * thread-safe.
+ * single node on free loopback ports. With listed peers, a new cluster waits for {@code holdfast
+ * init}. The environment and system properties are not read. Not thread-safe.
  */
 public final class EmbeddedPeerBuilder {
   private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.server");
@@ -128,7 +128,8 @@ public final class EmbeddedPeerBuilder {
     HoldfastClient client = options.build();
     try {
       PeerAddress self = Objects.requireNonNull(peers.get(config.get(ConfigKeys.PEER_ID)));
-      return EmbeddedPeer.start(config, client, self.clientAddress());
+      return EmbeddedPeer.start(
+          config, has(ConfigKeys.CLUSTER_PEERS), client, self.clientAddress());
     } catch (RuntimeException | Error failed) {
       client.close();
       throw failed;

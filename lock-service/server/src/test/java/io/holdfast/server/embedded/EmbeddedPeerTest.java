@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.io.Resources;
 import com.google.common.net.InetAddresses;
 import io.holdfast.cli.cluster.Ports;
+import io.holdfast.cli.http.AdminClient;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.server.config.ConfigKey;
@@ -198,30 +199,54 @@ class EmbeddedPeerTest {
     }
   }
 
-  @Test
-  void threePeersFormAClusterThatOutlivesOneOfThem() throws Exception {
+  private List<EmbeddedPeerBuilder> listedPeers(int count) throws IOException {
     List<EmbeddedPeerBuilder> builders = new ArrayList<>();
-    for (int id = 1; id <= 3; id++) {
+    for (int id = 1; id <= count; id++) {
       builders.add(EmbeddedPeer.builder().id(id).directory(directory.resolve("peer-" + id)));
     }
-    for (int id = 1; id <= 3; id++) {
+    for (int id = 1; id <= count; id++) {
       int peerPort = Ports.reserve();
       int clientPort = Ports.reserve();
       for (EmbeddedPeerBuilder builder : builders) {
         builder.peer(id, HOST, peerPort, clientPort);
       }
     }
-    for (int i = 0; i < 3; i++) {
-      EmbeddedPeer peer = start(builders.get(i));
-      if (i == 0) {
-        assertThatThrownBy(() -> peer.awaitReady(Duration.ofMillis(50)))
-            .isInstanceOf(TimeoutException.class)
-            .hasMessageContaining("not ready after 50 ms");
-      }
-    }
+    return builders;
+  }
+
+  private void initialize() throws Exception {
+    AdminClient.plain(List.of(peers.get(0).clientAddress()), TIMEOUT).initialize(null);
     for (EmbeddedPeer peer : peers) {
       peer.awaitReady(TIMEOUT);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void listedPeersThatLostAllDirectoriesGrantNothingUntilTheyAreInitialized(int count)
+      throws Exception {
+    List<EmbeddedPeerBuilder> builders = listedPeers(count);
+    builders.forEach(this::start);
+    initialize();
+    long token = peers.get(0).client().lock("a").acquire().token();
+    closePeers();
+    peers.clear();
+
+    for (int i = 0; i < count; i++) {
+      start(builders.get(i).directory(directory.resolve("empty-" + i)));
+    }
+    assertThatThrownBy(() -> peers.get(0).awaitReady(Duration.ofSeconds(3)))
+        .isInstanceOf(TimeoutException.class)
+        .hasMessageContainingAll("not ready after 3000 ms", "holdfast init", "restore a backup");
+
+    initialize();
+    assertThat(peers.get(0).client().lock("a").acquire().token()).isGreaterThan(token);
+  }
+
+  @Test
+  void threePeersFormAClusterThatOutlivesOneOfThem() throws Exception {
+    listedPeers(3).forEach(this::start);
+    initialize();
     Lease held = peers.get(1).client().lock("a").acquire();
     peers.get(0).close();
 

@@ -97,9 +97,13 @@ class EmbeddedPeerConfiguration {
       peer.close();
       throw new HoldfastStartException(
           "Holdfast cannot be used: " + failed.getMessage(),
-          "Start the other instances: a new cluster needs all of holdfast.embedded.peers, an"
-              + " existing one a majority. Raise holdfast.embedded.ready-timeout, or set"
-              + " holdfast.check-at-start=false to start without waiting.",
+          "Start the other instances: an existing cluster needs a majority of"
+              + " holdfast.embedded.peers. A new one needs all of them, and while they wait,"
+              + " 'holdfast init' or POST /v1/cluster/init at "
+              + peer.clientAddress()
+              + ". Raise"
+              + " holdfast.embedded.ready-timeout, or set holdfast.check-at-start=false to start"
+              + " without waiting.",
           failed);
     } catch (InterruptedException interrupted) {
       peer.close();
