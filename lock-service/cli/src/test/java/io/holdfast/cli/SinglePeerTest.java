@@ -14,6 +14,7 @@ import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.Problem;
 import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.HoldfastServer;
+import io.holdfast.server.OfflineRestore;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigException;
 import io.holdfast.server.config.ConfigSources;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,8 +84,49 @@ class SinglePeerTest {
             folder.resolve("data/restore-1") + " holds the later cluster \"new\"");
 
     assertThat(tokenFrom("data/restore-1", "cluster.id=new")).isEqualTo(restored + 1);
-    Files.move(folder.resolve("data/restore-1"), folder.resolve("elsewhere"));
+    Path elsewhere = Files.createDirectory(folder.resolve("elsewhere"));
+    Files.move(folder.resolve("data/restore-1"), elsewhere.resolve("restore-1"));
     assertThat(tokenFrom("data")).isEqualTo(old + 1);
+  }
+
+  @Test
+  void anEarlierRestoreIsRefusedBesideTheLastOne() throws Exception {
+    long token = 0;
+    for (String name : List.of("first", "second", "last")) {
+      assertThat(restore("data/" + name, "--no-backup", "--cluster-id=" + name))
+          .as("%s", said)
+          .isZero();
+      token = tokenFrom("data/" + name, "cluster.id=" + name);
+    }
+
+    assertThatThrownBy(() -> tokenFrom("data/first", "cluster.id=first"))
+        .isInstanceOf(StorageException.class)
+        .hasMessageContaining(folder.resolve("data/last") + " holds the later cluster \"last\"");
+
+    assertThat(tokenFrom("data/last", "cluster.id=last")).isEqualTo(token + 1);
+  }
+
+  @Test
+  void aLaterClusterAtAnotherAddressMayShareTheParentDirectory() throws Exception {
+    long token = tokenFrom("first");
+    Config other =
+        config(Map.of(), "other", "cluster.id=other", "peer.id=2", "cluster.peers=" + entry(2));
+    OfflineRestore.withoutBackup(other);
+
+    assertThat(tokenFrom("first")).isEqualTo(token + 1);
+  }
+
+  @Test
+  void aDamagedStoreBesideAPeerDoesNotStopIt() throws Exception {
+    long token = tokenFrom("first");
+    assertThat(restore("damaged", "--no-backup", "--cluster-id=new")).as("%s", said).isZero();
+    try (Stream<Path> files = Files.list(folder.resolve("damaged"))) {
+      for (Path file : files.toList()) {
+        Files.writeString(file, "damaged");
+      }
+    }
+
+    assertThat(tokenFrom("first")).isEqualTo(token + 1);
   }
 
   @Test

@@ -71,7 +71,7 @@ record Bootstrap(BootstrapMode mode, boolean joins, Optional<String> refusal) {
     return Stream.concat(Stream.ofNullable(directory.getParent()), children(directory).stream());
   }
 
-  /** The directories directly below a {@code data.dir} that may hold another store. */
+  /** The directories directly below one that may hold a store. */
   static List<Path> children(Path directory) {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries

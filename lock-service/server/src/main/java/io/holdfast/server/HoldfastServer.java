@@ -120,7 +120,7 @@ public final class HoldfastServer implements AutoCloseable {
     config.warnings().forEach(LOG::warn);
     OpenDoors.in(config).forEach(LOG::warn);
     Lz4Files.loadAndDelete();
-    SupersededStore.refuse(config.get(ConfigKeys.DATA_DIR).toAbsolutePath().normalize());
+    SupersededStore.refuse(config);
     Optional<CurrentPrincipals> principals =
         config.get(ConfigKeys.AUTH_ENABLED)
             ? Optional.of(
