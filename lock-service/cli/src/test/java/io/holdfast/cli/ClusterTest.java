@@ -222,6 +222,36 @@ public class ClusterTest {
   }
 
   @Test
+  void forcedReleaseOfAnAddedLockEndsTheCommandAndFreesBothLocksOnlyThen() throws Exception {
+    Path session = folder.resolve("adding-session");
+    Path terminated = folder.resolve("adding-terminated");
+    Path done = folder.resolve("adding-done");
+    String job =
+        "trap ': >$1' TERM; echo $HOLDFAST_SESSION >$0.new; mv $0.new $0; until [ -e $2 ]; do sleep 0.1; done";
+    CompletableFuture<Integer> running =
+        runAsync("lock", "jobs/adding", "--ttl=10m", "--grace=2m", "--", "sh", "-c", job,
+            session.toString(), terminated.toString(), done.toString());
+    try {
+      await("the command starts").until(() -> Files.exists(session));
+      String id = Files.readString(session).strip();
+      assertThat(run("acquire", "jobs/added", "--session", id)).isEqualTo(0);
+
+      assertThat(run("force-release", "--yes", "jobs/added")).isEqualTo(0);
+
+      await("the command gets SIGTERM").until(() -> Files.exists(terminated));
+      for (String lock : List.of("jobs/adding", "jobs/added")) {
+        assertThat(run("lock", lock, "--wait=0s", "--", "true")).isEqualTo(ExitCodes.LOCK_NOT_GRANTED);
+      }
+    } finally {
+      Files.createFile(done);
+    }
+    assertThat(running.get(60, TimeUnit.SECONDS)).isEqualTo(ExitCodes.LEASE_LOST);
+    for (String lock : List.of("jobs/adding", "jobs/added")) {
+      assertThat(run("lock", lock, "--wait=20s", "--", "true")).isEqualTo(0);
+    }
+  }
+
+  @Test
   void forcedReleaseEndsTheCommandThatRunsUnderTheLock() throws Exception {
     Path started = folder.resolve("started");
     CompletableFuture<Integer> running =

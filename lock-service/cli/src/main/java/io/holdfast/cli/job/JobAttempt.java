@@ -322,7 +322,9 @@ final class JobAttempt {
       takenAway = true;
     }
     if (working && !lost.getAndSet(true)) {
-      output.say("the lease on " + lease.lock() + " is lost (" + reason + "); ending the command");
+      boolean mayBeAdded = reason == LossReason.REVOKED || reason == LossReason.HOLD_EXPIRED;
+      String why = reason + (mayBeAdded ? ", for it or for a lock that the command added" : "");
+      output.say("the lease on " + lease.lock() + " is lost (" + why + "); ending the command");
       end(job);
     }
   }

@@ -79,8 +79,7 @@ import picocli.CommandLine.Spec;
           + " the number of its attempt in HOLDFAST_ATTEMPT. See docs/periods.md.",
       "",
       "The command may take further locks with 'holdfast acquire --session $HOLDFAST_SESSION'. They are"
-          + " renewed with its own, and released when it exits. A forced release of one does not"
-          + " stop the job.",
+          + " renewed with its own, and released when it exits. If one is lost, so is the lease.",
       "",
       "Exit codes: that of the command; 75 or --skip-exit-code the command was skipped, 76 the"
           + " lease was lost, --max-hold elapsed or unfinished work was terminated, 126 or 127 the command could not be started,"

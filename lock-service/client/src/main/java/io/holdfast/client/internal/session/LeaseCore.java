@@ -3,6 +3,7 @@ package io.holdfast.client.internal.session;
 import io.holdfast.api.Attempt;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Grant;
+import io.holdfast.api.JobWaiter;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
@@ -92,6 +93,9 @@ public final class LeaseCore implements Holding {
 
   /** Whether it is lost although the service may still have its hold. */
   private boolean unconfirmed;
+
+  /** For a job, the other holds that its session has lost, until their work is reported ended. */
+  private List<Grant> lostByJob = List.of();
 
   /** The work that runs under the hold; null before the first. Guarded by this. */
   private @Nullable List<ScopedWork> work;
@@ -410,10 +414,23 @@ public final class LeaseCore implements Holding {
    * The hold may have been taken away, so the lease is lost. But the hold may also stand, and keep
    * others out while the work runs: it stays until the last user has {@linkplain #leaveLost left}.
    */
-  void loseUnconfirmed() {
+  void loseUnconfirmed(Loss why) {
     if (state == State.HELD) {
       unconfirmed = true;
-      lost(Loss.REVOKED);
+      lost(why);
+    }
+  }
+
+  /**
+   * A {@linkplain JobWaiter job} works under every hold of its session, so its lease is lost with
+   * any of them. An earlier hold of the job's own lock was given up before the work began.
+   */
+  void sessionHasLost(Grant hold, Loss why) {
+    boolean isEarlier = hold.lock().equals(lock()) && hold.token() < token();
+    if (JobWaiter.isJob(waiter) && !isEarlier && !lostByJob.contains(hold)) {
+      lostByJob = new ArrayList<>(lostByJob);
+      lostByJob.add(hold);
+      loseUnconfirmed(why);
     }
   }
 
@@ -561,7 +578,10 @@ public final class LeaseCore implements Holding {
         () ->
             completion.failed(
                 CallFailure.sessionLost("the lease of '" + lock() + "' was already lost"));
-    if (workEnded && !unconfirmed && (loss == Loss.REVOKED || loss == Loss.SESSION_ENDED)) {
+    if (workEnded && !lostByJob.isEmpty()) {
+      session.reportWorkEnded(
+          lostByJob.remove(0), Release.ANY_OWNER, cluster, () -> releaseAfterLoss(completion));
+    } else if (workEnded && !unconfirmed && (loss == Loss.REVOKED || loss == Loss.SESSION_ENDED)) {
       workEnded = false;
       session.reportWorkEnded(grant, owner, cluster, fail);
     } else {

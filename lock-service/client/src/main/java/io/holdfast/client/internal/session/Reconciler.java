@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes the leases of a session and its holds at the service converge. Every hold that this client
  * asked for belongs to a lease, to a pending acquire or to a {@link Release}. Any other hold of the
- * session was taken by someone who knows its id, and is left alone.
+ * session was taken by someone who knows its id, and is left alone; only {@linkplain
+ * LeaseCore#sessionHasLost a job} depends on it.
  *
  * <table>
  *   <caption>Reports and their effects</caption>
@@ -63,12 +64,13 @@ public final class Reconciler {
     if (!isReleasing(hold)) {
       release(Release.ofLost(session, hold));
     }
-    gone(
-        hold,
+    Loss why =
         switch (reason) {
           case FORCED -> Loss.REVOKED;
           case HOLD_EXPIRED -> Loss.HOLD_EXPIRED;
-        });
+        };
+    gone(hold, why);
+    session.leases().all().forEach(lease -> lease.sessionHasLost(hold, why));
   }
 
   private void gone(Grant hold, Loss why) {
@@ -123,7 +125,7 @@ public final class Reconciler {
         Set<Grant> doubtful = Set.copyOf(unchecked);
         for (LeaseCore lease : session.leases().all()) {
           if (doubtful.contains(lease.grant())) {
-            lease.loseUnconfirmed();
+            lease.loseUnconfirmed(Loss.REVOKED);
           }
         }
       }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Release implements Completion<Reply> {
   /** For a hold whose owner is unknown. The token alone identifies it. */
-  private static final String ANY_OWNER = "unknown";
+  static final String ANY_OWNER = "unknown";
 
   /**
    * What a release says besides its hold.
