@@ -73,9 +73,24 @@ final class Claim implements Guard.Request {
       DistributedLock lock = plan.lock(missing[0]);
       return (plan.skip() ? lock.tryAcquire(wait) : Optional.of(lock.acquire(wait))).map(List::of);
     }
+    if (missing.length > ManyLocks.PER_REQUEST_MAX) {
+      return acquireMany(missing, wait);
+    }
     LockSet locks = plan.locks(missing);
     return (plan.skip() ? locks.tryAcquire(wait) : Optional.of(locks.acquire(wait)))
         .map(LeaseGroup::leases);
+  }
+
+  private Optional<List<Lease>> acquireMany(String[] missing, Duration wait)
+      throws InterruptedException {
+    try {
+      return Optional.of(ManyLocks.acquire(plan::locks, missing, wait));
+    } catch (AcquireTimeoutException busy) {
+      if (plan.skip()) {
+        return Optional.empty();
+      }
+      throw busy;
+    }
   }
 
   /** Cancelling the future withdraws the request. */
@@ -108,6 +123,8 @@ final class Claim implements Guard.Request {
     void ask(Duration wait) {
       if (missing.length == 1) {
         follow(plan.lock(missing[0]).acquireAsync(wait), List::of);
+      } else if (missing.length > ManyLocks.PER_REQUEST_MAX) {
+        follow(ManyLocks.acquireAsync(plan::locks, missing, wait), leases -> leases);
       } else {
         follow(plan.locks(missing).acquireAsync(wait), LeaseGroup::leases);
       }
