@@ -238,7 +238,7 @@ class ClosingTest(WithService):
             return begin_scope(site)
 
         with patch.object(cover.lease, "_begin_scope", late):
-            self.assertIsNone(cover.join())
+            self.assertFalse(cover.join(cover.part()))
 
     def test_the_exit_waits_for_the_work_of_a_daemon_thread(self) -> None:
         pipes: Any = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)

@@ -75,16 +75,30 @@ class Blocks(Generic[T]):
         with Process.guard:
             self._open[block] = lease
 
-    def end(self, caller: FrameType | None) -> tuple[list[T], list[T]]:
-        """The leases to release, and the others that may be this block's."""
+    def abandon(self, block: Claim) -> None:
+        """Its `__enter__` has failed, perhaps after `begin`."""
         with Process.guard:
-            if not self._open:
-                raise RuntimeError("the lock is not in a block")
-            beginnings = _beginnings(caller, list(self._open))
-            due = []
-            for block in self._certainly_ended(beginnings):
+            self._open.pop(block, None)
+        block.abandon()
+
+    def end(self, caller: FrameType | None, decided: list[dict[Claim, T]]) -> list[T]:
+        """Puts the leases to release into `decided`. Returns others that may be this block's.
+
+        After an interrupt, a second call with the same list completes the first.
+        """
+        with Process.guard:
+            beginnings = []
+            if not decided:
+                if not self._open:
+                    decided.append({})
+                    raise RuntimeError("the lock is not in a block")
+                beginnings = _beginnings(caller, list(self._open))
+                ended, doubts = self._certainly_ended(beginnings)
+                # One statement without a call, so that no signal handler runs in between.
+                self._doubts, decided[:] = doubts, [{it: self._open[it] for it in ended}]
+            for block in decided[0]:
                 block.leave()
-                due.append(self._open.pop(block))
+                self._open.pop(block, None)
             possible = [self._open[it] for it in beginnings if it in self._open]
         if possible:
             log.warning(
@@ -92,18 +106,21 @@ class Blocks(Generic[T]):
                 " use a `with` statement, an ExitStack, or `acquire` and `release`",
                 len(possible),
             )
-        return due, possible
+        return possible
 
-    def _certainly_ended(self, beginnings: list[Claim]) -> set[Claim]:
+    def _certainly_ended(self, beginnings: list[Claim]) -> tuple[set[Claim], list[_Doubt]]:
+        """With the doubts that remain."""
         if len(beginnings) == 1 and not self._doubts:
-            return set(beginnings)
-        doubt = _Doubt(set(beginnings))
-        for other in [it for it in self._doubts if not it.blocks.isdisjoint(beginnings)]:
-            self._doubts.remove(other)
-            doubt = _Doubt(doubt.blocks | other.blocks, doubt.ends + other.ends)
+            return set(beginnings), []
+        doubt, doubts = _Doubt(set(beginnings)), []
+        for other in self._doubts:
+            if other.blocks.isdisjoint(beginnings):
+                doubts.append(other)
+            else:
+                doubt = _Doubt(doubt.blocks | other.blocks, doubt.ends + other.ends)
         if doubt.ends >= len(doubt.blocks):
-            return doubt.blocks
+            return doubt.blocks, doubts
         ended = set(beginnings) if len(beginnings) == 1 else set()
         if doubt.ends > len(ended):
-            self._doubts.append(_Doubt(doubt.blocks - ended, doubt.ends - len(ended)))
-        return ended
+            doubts.append(_Doubt(doubt.blocks - ended, doubt.ends - len(ended)))
+        return ended, doubts

@@ -1,6 +1,7 @@
 """A lease that lasts until the last part of a call has ended, in whichever thread or task."""
 
 import asyncio
+import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import ClassVar
@@ -26,33 +27,40 @@ class Cover:
         self.is_deferred = False
         """Whether a wrapper has returned something that will run the function."""
         self.first = Part(self, lease._holds[0].scopes[0])
-        self._parts = 1
+        self._parts = {self.first}
+        self._last: Part | None = None
+        """The part that releases the lease, once it has ended."""
         self._alone: Outcome[None] = Outcome()
 
-    def join(self, site: Site = "here") -> "Part | None":
-        """None if the last part has ended."""
-        scope = self.lease._begin_scope(site)  # A closing client must see each part that counts.
-        with Process.guard:
-            if self._parts:
-                self._parts += 1
-                return Part(self, scope)
-        scope.end()
-        return None
+    def part(self, site: Site = "here") -> "Part":
+        """One that has yet to `join`. A closing client must see each part that counts."""
+        return Part(self, self.lease._begin_scope(site))
 
-    def leave(self) -> bool:
-        """Whether this was the last part."""
+    def join(self, part: "Part") -> bool:
+        """False if the last part has ended."""
         with Process.guard:
-            self._parts -= 1
-            left, alone = self._parts, self._alone
+            if self._last is None:
+                self._parts.add(part)
+                return True
+        part.scope.end()
+        return False
+
+    def leave(self, part: "Part") -> bool:
+        """Whether this was the last part. A repeated call has the same result."""
+        with Process.guard:
+            if self._parts == {part}:
+                self._last = part
+            self._parts.discard(part)
+            left, alone = len(self._parts), self._alone
         if left == 1:
             alone.set(None)
-        return not left
+        return self._last is part
 
     def others_ended(self) -> Outcome[None]:
         """For the first part: set when no other part is running."""
         with Process.guard:
             self._alone = Outcome()
-            if self._parts == 1:
+            if len(self._parts) == 1:
                 self._alone.set(None)
             return self._alone
 
@@ -93,7 +101,8 @@ class Part:
         self.scope = scope
         self.is_function = False
         """Whether it is the application's own function, as opposed to a wrapper."""
-        self._has_ended = False
+        self._has_failed: bool | None = None
+        """None until it has ended."""
 
     def ends_on(self, loop: asyncio.AbstractEventLoop) -> None:
         self._on_loops[self] = loop
@@ -132,11 +141,21 @@ class Part:
         elif self is self.cover.first and not raised:
             self.cover.lease._refuse_if_lost()
 
+    def abandon(self) -> None:
+        """Completes an end that an interrupt may have prevented or cut short. Does not wait."""
+        if self._has_failed is None:
+            self._has_failed = True
+        if not sys.is_finalizing() and self._leave(self._has_failed):
+            self.cover.lease._abandon(self.cover.parting(last_failed=True))
+
     def _is_last(self, failed: bool) -> bool:
         with Process.guard:
-            had_ended, self._has_ended = self._has_ended, True
-        if had_ended:
-            return False
+            if self._has_failed is not None:
+                return False
+            self._has_failed = failed
+        return self._leave(failed)
+
+    def _leave(self, failed: bool) -> bool:
         self._on_loops.pop(self, None)
         self._returned.pop(self, None)
         if self.is_function and failed:
@@ -144,7 +163,7 @@ class Part:
         if self.is_function:  # The client may be closed before a wrapper has ended too.
             lease = self.cover.lease
             lease._set_keep(self.cover.parting(failed or lease._is_stopped())[0])
-        is_last = self.cover.leave()
+        is_last = self.cover.leave(self)
         if not is_last:
             self.scope.end()
         return is_last

@@ -53,6 +53,16 @@ class NoSecondAcquire:
     _cover_async = _cover
 
 
+def abandon(claim: Claim | None, part: Part | None) -> None:
+    """Ends the part of a call, or else the request that was to begin it."""
+    if part:
+        part.abandon()
+    elif claim:
+        claim.abandon()
+    if claim:
+        claim.leave()
+
+
 def current_lease(lock: object) -> Holding:
     for call, cover in _running.get():
         if call.guard.lock is lock:
@@ -121,7 +131,7 @@ class _Call(NamedTuple):
         """Calls a layer of the function. `outer` is the cover of the layer around it."""
         return _RUNNERS[kind_of(function)](_Layer(self, outer, function, arguments, options))
 
-    def join(self, outer: Cover | None) -> Part | None:
+    def covers(self, outer: Cover | None) -> list[Cover]:
         """A later call counts too: its wrapper may reuse the function that it saved in this one."""
         covers = [outer] if outer else []
         for call, cover in _running.get():
@@ -130,13 +140,14 @@ class _Call(NamedTuple):
                 self.source,
             ) and call.number >= self.number:
                 covers.append(cover)
-        return next(filter(None, map(Cover.join, covers)), None)
+        return covers
 
 
 class _Layer:
     """One call of a wrapper or of the function. As a context manager, it is a part of a cover."""
 
     _part: Part
+    """Set before it joins its cover, so that `_abandon` finds it."""
 
     def __init__(
         self,
@@ -151,17 +162,21 @@ class _Layer:
         self._function = function
         self._arguments = arguments
         self._options = options
-        self._joined: Part | None = None
+        self._has_joined = False
         self._claim: Claim | None = None
 
     def run_plain(self) -> object:
-        self._joined = self._call.join(self._outer)
-        kinds = map(kind_of, layers(self._function))
-        if not self._joined and running_loop() and not _ASYNC_KINDS.isdisjoint(kinds):
-            # A wait here would block the loop, which the holder may need. The coroutine acquires.
-            return self._guarded_if_coroutine(self._begin(None), self._outer)
-        with self, self._current():
-            result = self._follow(self._begin(self._part))
+        try:
+            self._has_joined = self._join()
+            kinds = map(kind_of, layers(self._function))
+            if not self._has_joined and running_loop() and not _ASYNC_KINDS.isdisjoint(kinds):
+                # A wait would block the loop, which the holder may need. The coroutine acquires.
+                return self._guarded_if_coroutine(self._begin(None), self._outer)
+            with self, self._current():
+                result = self._follow(self._begin(self._part))
+        except BaseException:
+            self._abandon()
+            raise
         return self._guarded_if_coroutine(result, self._part.cover)
 
     def _guarded_if_coroutine(self, result: object, outer: Cover | None) -> object:
@@ -171,18 +186,22 @@ class _Layer:
         return _Layer(self._call, outer, self._function, (), {})._await(result)
 
     async def _await(self, coroutine: Coroutine[object, object, object]) -> object:
-        with closing(coroutine):
+        with closing(coroutine), self._abandoning():
             async with self:
                 with self._current():
                     return await coroutine
 
     async def run_coroutine(self) -> object:
-        async with self:
-            with self._current():
-                return self._follow(await self._begin(self._part), was_awaited=True)
+        try:
+            async with self:
+                with self._current():
+                    return self._follow(await self._begin(self._part), was_awaited=True)
+        except BaseException:
+            self._abandon()
+            raise
 
     def run_generator(self) -> Generator[object, object, object]:
-        with self:
+        with self._abandoning(), self:
             generator = self._begin(self._part)
             step: Callable[[], object] = partial(generator.send, None)
             while True:
@@ -197,19 +216,20 @@ class _Layer:
                     step = partial(generator.throw, error)
 
     async def run_async_generator(self) -> AsyncGenerator[object, object]:
-        async with self:
-            generator = self._begin(self._part)
-            step = _first_step(generator)
-            while True:
-                try:
-                    with self._current():
-                        value = await step
-                except StopAsyncIteration:
-                    return
-                try:
-                    step = generator.asend((yield value))
-                except BaseException as error:
-                    step = generator.athrow(error)
+        with self._abandoning():
+            async with self:
+                generator = self._begin(self._part)
+                step = _first_step(generator)
+                while True:
+                    try:
+                        with self._current():
+                            value = await step
+                    except StopAsyncIteration:
+                        return
+                    try:
+                        step = generator.asend((yield value))
+                    except BaseException as error:
+                        step = generator.athrow(error)
 
     def _begin(self, part: Part | None) -> Any:
         around = partial(self._call.run, part.cover if part else self._outer)
@@ -239,8 +259,8 @@ class _Layer:
             if is_function and isinstance(work, Thread) and work.daemon:  # It may never end.
                 self._call.guard.warn_of_unguarded(self._function, work)
                 continue
-            part = self._part.cover.join("this-loop" if on_loop else "elsewhere")
-            assert part
+            part = self._part.cover.part("this-loop" if on_loop else "elsewhere")
+            part.cover.join(part)
             part.is_function = is_function
             if on_loop:
                 part.ends_on(work.get_loop())
@@ -267,20 +287,38 @@ class _Layer:
         self._claim = Claim(frame)
         return self._claim
 
+    def _join(self) -> bool:
+        for cover in self._call.covers(self._outer):
+            self._part = cover.part()
+            if cover.join(self._part):
+                return True
+            del self._part
+        return False
+
+    def _abandon(self) -> None:
+        """After any exception, because an interrupt may have come in `__enter__` or `__exit__`."""
+        abandon(self._claim, getattr(self, "_part", None))
+
+    @contextmanager
+    def _abandoning(self) -> Iterator[None]:
+        try:
+            yield
+        except BaseException:
+            self._abandon()
+            raise
+
     def __enter__(self) -> None:
-        if not (part := self._joined or self._call.join(self._outer)):
+        if not (self._has_joined or self._join()):
             if self._outer:
                 self._outer.wait_released()
-            part = self._call.source._cover(self._claiming(sys._getframe().f_back)).first
-        self._part = part
+            self._part = self._call.source._cover(self._claiming(sys._getframe().f_back)).first
 
     async def __aenter__(self) -> None:
-        if not (part := self._call.join(self._outer)):
+        if not self._join():
             if self._outer:
                 await self._outer.wait_released_async()
             claim = self._claiming(sys._getframe().f_back)
-            part = (await self._call.source._cover_async(claim)).first
-        self._part = part
+            self._part = (await self._call.source._cover_async(claim)).first
 
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
         if sys.is_finalizing():  # The client is closed, and a stopped thread may hold any lock.

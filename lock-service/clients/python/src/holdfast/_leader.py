@@ -8,11 +8,12 @@ from contextlib import contextmanager
 from . import _arguments
 from ._cover import Cover
 from ._errors import ClientClosedError, HoldfastError, LeaseLostError, RefusedError
-from ._guard import Guard, NoSecondAcquire, Source
+from ._guard import Guard, NoSecondAcquire, Source, abandon
 from ._lease import Lease
 from ._lock import Lock
 from ._results import refuse_unstarted
 from ._threads import Outcome, log, wait, wait_async
+from ._waiter import Claim
 
 RETRY_SECONDS = 1.0
 FINAL_REFUSALS = ("invalid-request", "forbidden", "kind-mismatch")
@@ -38,29 +39,38 @@ class LeaderLoop:
         _arguments.callback("work", work)
         guard = Guard(self, work, self._campaign._terms.release_on_return)
         while self._goes_on():
+            claim, term = Claim(None), None
             try:
-                lease = self._campaign._granted(self._campaign._acquiring().run(self._stop))
-            except HoldfastError as error:
-                wait(self._stop, timeout=self._pause_after(error))
-                continue
-            with self._term(lease) as term:
-                term.run(guard, work)
-                return
+                try:
+                    holds = self._campaign._acquiring(claim, makes_way=False).run(self._stop)
+                    lease = self._campaign._granted(claim, holds)
+                except HoldfastError as error:
+                    wait(self._stop, timeout=self._pause_after(error))
+                    continue
+                with self._term(lease) as term:
+                    term.run(guard, work)
+                    return
+            finally:
+                abandon(claim, term.cover.first if term else None)
 
     async def run_async(self, work: Callable[[Lease], Awaitable[object]]) -> None:
         """As `run`, but `work` is cancelled when its lease ends. Cancel the call to stop."""
         _arguments.callback("work", work)
         guard = Guard(self, work, self._campaign._terms.release_on_return, awaits_result=True)
         while self._goes_on():
+            claim, term = Claim(None), None
             try:
-                holds = await self._campaign._acquiring().run_async(self._stop)
-                lease = self._campaign._granted(holds)
-            except HoldfastError as error:
-                await wait_async(self._stop, timeout=self._pause_after(error))
-                continue
-            with self._term(lease) as term:
-                await term.run_async(guard, work)
-                return
+                try:
+                    job = self._campaign._acquiring(claim, makes_way=False)
+                    lease = self._campaign._granted(claim, await job.run_async(self._stop))
+                except HoldfastError as error:
+                    await wait_async(self._stop, timeout=self._pause_after(error))
+                    continue
+                with self._term(lease) as term:
+                    await term.run_async(guard, work)
+                    return
+            finally:
+                abandon(claim, term.cover.first if term else None)
 
     def stop(self) -> None:
         """Ends the loop and its lease; the lock is released when the work has returned.

@@ -100,22 +100,34 @@ class Holding:
         await self._end_async(keep_for, "failed")
 
     def __enter__(self: Self) -> Self:
-        self._begin_scope("here")
-        if self._is_stopped():  # The closing client may have missed the scope, and freed the lock.
-            self._give_back(0, "given-back")
-            raise LeaseLostError(self._holds[0].grant.lock, "closed")
-        return self
+        try:
+            self._begin_scope("here")
+            if self._is_stopped():  # The closing client may have missed the scope.
+                self._give_back(0, "given-back")
+                raise LeaseLostError(self._holds[0].grant.lock, "closed")
+            return self
+        except BaseException:
+            self._abandon((0, "given-back"))
+            raise
 
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
-        with EndOfBlock(failed=kind is not None):
-            self._finish(*self._keep.parting(self._is_failure(kind, *details)))
+        try:
+            with EndOfBlock(failed=kind is not None):
+                self._finish(*self._keep.parting(self._is_failure(kind, *details)))
+        except BaseException:
+            self._abandon()
+            raise
 
     async def __aenter__(self: Self) -> Self:
         return self.__enter__()
 
     async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
-        with EndOfBlock(failed=kind is not None):
-            await self._finish_async(*self._keep.parting(self._is_failure(kind, *details)))
+        try:
+            with EndOfBlock(failed=kind is not None):
+                await self._finish_async(*self._keep.parting(self._is_failure(kind, *details)))
+        except BaseException:
+            self._abandon()
+            raise
 
     def _is_failure(
         self, kind: type[BaseException] | None, error: object = None, *_: object
@@ -163,12 +175,30 @@ class Holding:
         raise LeaseLostError(self._holds[0].grant.lock, "closed")
 
     def _end(self, keep_for: float | None, outcome: RunOutcome) -> None:
-        with self._releasing(keep_for, outcome) as job:
-            job.run()
+        seconds = self._keep.seconds if keep_for is None else _arguments.keep_for(keep_for)
+        try:
+            with self._releasing(seconds, outcome) as job:
+                job.run()
+        except BaseException:
+            self._abandon((seconds, outcome))
+            raise
 
     async def _end_async(self, keep_for: float | None, outcome: RunOutcome) -> None:
-        with self._releasing(keep_for, outcome) as job:
-            await job.run_async()
+        seconds = self._keep.seconds if keep_for is None else _arguments.keep_for(keep_for)
+        try:
+            with self._releasing(seconds, outcome) as job:
+                await job.run_async()
+        except BaseException:
+            self._abandon((seconds, outcome))
+            raise
+
+    def _abandon(self, parting: tuple[float, RunOutcome] | None = None) -> None:
+        """Releases what an interrupt has left held, by default as after a failure. Repeatable."""
+        holds = [it for it in self._holds if it.grant in self._session.holds.leases]
+        if holds and not self._is_inherited():
+            self._mark_released(*(parting or self._keep.parting(failed=True)))
+            self._loop.post(partial(give_back, holds))
+            self._mark_given_up()
 
     def _ends(self) -> list[Outcome[LossReason | None]]:
         return [hold.ended for hold in self._holds]
@@ -224,8 +254,7 @@ class Holding:
             hold.given_up.set(None)
 
     @contextmanager
-    def _releasing(self, keep_for: float | None, outcome: RunOutcome) -> Iterator[Job[None]]:
-        seconds = self._keep.seconds if keep_for is None else _arguments.keep_for(keep_for)
+    def _releasing(self, seconds: float, outcome: RunOutcome) -> Iterator[Job[None]]:
         self._refuse_if_inherited()
         holds = self._holds
         repeated = all(hold.released for hold in holds)
@@ -259,6 +288,8 @@ class Lease(Holding):
 
     def __del__(self) -> None:
         # The work may go on without the object, so a release would be unsafe.
+        if not hasattr(self, "_keep") or self._holds[0].given_up.done:  # See `Claim.abandon`.
+            return
         if not self._holds[0].released and self._loop.is_usable() and self.is_valid():
             message = f"the lease of {self.lock!r} was dropped without a release, and stays held"
             log.warning("%s", message)
@@ -351,7 +382,8 @@ def give_back(holds: list[Hold]) -> None:
     for hold in holds:
         if hold.period and not hold.released:  # The application never had the lease.
             hold.outcome = "given-back"
-        hold.session.holds.give_back(hold.grant, hold.loss())
+        if hold.grant in hold.session.holds.leases:
+            hold.session.holds.give_back(hold.grant, hold.loss())
 
 
 class EndOfBlock:

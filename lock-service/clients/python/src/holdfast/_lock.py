@@ -5,6 +5,7 @@ import sys
 from collections.abc import Awaitable, Callable
 from contextlib import AsyncExitStack, ExitStack
 from datetime import timedelta
+from types import FrameType
 from typing import Any, Generic, TypeVar, cast
 
 from . import _arguments, _returned
@@ -58,7 +59,12 @@ class Acquirable(Generic[H]):
 
     def acquire(self) -> H:
         """Waits for a lease that the caller must release. An interrupt withdraws the wait."""
-        return self._acquire(Claim(None), is_scoped=False)
+        claim = Claim(None)
+        try:
+            return self._acquire(claim, is_scoped=False)
+        except BaseException:  # Python 3.10 also runs signal handlers when a call has returned.
+            claim.abandon()
+            raise
 
     async def acquire_async(self) -> H:
         """As `acquire`. A cancellation withdraws the wait."""
@@ -70,52 +76,76 @@ class Acquirable(Generic[H]):
         Returns whether the work ran. Whatever it raises reaches the caller, also a timeout.
         """
         guard = guard_of(self, self._terms, work, awaits_result=False)
-        with Turn(self._trying(), self._terms.names) as turn:
-            if turn.cover:
-                turn.call(guard, work, turn.cover.lease)
+        turn = Turn(self._trying(), self._terms.names)
+        turn.take(lambda lease: turn.call(guard, work, lease))
         return turn.cover is not None
 
     async def run_if_free_async(self, work: Callable[[H], Awaitable[object]]) -> bool:
         """As `run_if_free`."""
         guard = guard_of(self, self._terms, work, awaits_result=True)
-        async with Turn(self._trying(), self._terms.names) as turn:
-            if turn.cover:
-                await turn.call(guard, work, turn.cover.lease)
+        turn = Turn(self._trying(), self._terms.names)
+        await turn.take_async(lambda lease: turn.call(guard, work, lease))
         return turn.cover is not None
 
     def __enter__(self) -> H:
         claim = Claim(sys._getframe().f_back)
-        lease = self._acquire(claim)
-        self._blocks.begin(claim, lease)
-        return lease
+        try:
+            lease = self._acquire(claim)
+            self._blocks.begin(claim, lease)
+            return lease
+        except BaseException:
+            self._blocks.abandon(claim)
+            raise
 
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
-        if sys.is_finalizing():  # The client is closed, and a stopped thread may hold any lock.
-            return
-        due, possible = self._blocks.end(sys._getframe().f_back)
-        if len(due) == 1 and not possible:
-            return due[0].__exit__(kind, *details)
-        with ExitStack() as releases:
-            for lease in due:
-                releases.callback(lease.__exit__, kind, *details)
-            _report_loss(possible, kind)
+        decided: list[dict[Claim, H]] = []
+        try:
+            if sys.is_finalizing():  # The client is closed, and a stopped thread may hold any lock.
+                return
+            possible = self._blocks.end(sys._getframe().f_back, decided)
+            due = [*decided[0].values()]
+            if len(due) == 1 and not possible:
+                return due[0].__exit__(kind, *details)
+            with ExitStack() as releases:
+                for lease in due:
+                    releases.callback(lease.__exit__, kind, *details)
+                _report_loss(possible, kind)
+        except BaseException:
+            self._abandon_block(sys._getframe().f_back, decided)
+            raise
 
     async def __aenter__(self) -> H:
         claim = Claim(sys._getframe().f_back)
-        lease = await self._acquire_async(claim)
-        self._blocks.begin(claim, lease)
-        return lease
+        try:
+            lease = await self._acquire_async(claim)
+            self._blocks.begin(claim, lease)
+            return lease
+        except BaseException:
+            self._blocks.abandon(claim)
+            raise
 
     async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
-        if sys.is_finalizing():
-            return
-        due, possible = self._blocks.end(sys._getframe().f_back)
-        if len(due) == 1 and not possible:
-            return await due[0].__aexit__(kind, *details)
-        async with AsyncExitStack() as releases:
-            for lease in due:
-                releases.push_async_callback(lease.__aexit__, kind, *details)
-            _report_loss(possible, kind)
+        decided: list[dict[Claim, H]] = []
+        try:
+            if sys.is_finalizing():
+                return
+            possible = self._blocks.end(sys._getframe().f_back, decided)
+            due = [*decided[0].values()]
+            if len(due) == 1 and not possible:
+                return await due[0].__aexit__(kind, *details)
+            async with AsyncExitStack() as releases:
+                for lease in due:
+                    releases.push_async_callback(lease.__aexit__, kind, *details)
+                _report_loss(possible, kind)
+        except BaseException:
+            self._abandon_block(sys._getframe().f_back, decided)
+            raise
+
+    def _abandon_block(self, caller: FrameType | None, decided: list[dict[Claim, H]]) -> None:
+        if not sys.is_finalizing():
+            self._blocks.end(caller, decided)
+            for lease in decided[0].values():
+                lease._abandon()
 
     def __call__(self, function: F) -> F:
         """Decorates a plain or `async` function: each call holds the lock until its code has ended.
@@ -162,37 +192,38 @@ class Acquirable(Generic[H]):
         return Cover(await self._acquire_async(claim), self._terms)
 
     def _acquire(self, claim: Claim, is_scoped: bool = True) -> H:
-        holds: list[Hold] = []
         try:
             job = self._acquiring(claim)
             Part.refuse_to_block_loop(self._terms)
-            holds = job.run()
-        finally:
-            _settle(claim, holds)
-        return self._granted(holds, is_scoped)
+            return self._granted(claim, job.run(), is_scoped)
+        except BaseException:
+            _abandon(claim)
+            raise
 
     async def _acquire_async(self, claim: Claim, is_scoped: bool = True) -> H:
-        holds: list[Hold] = []
         try:
-            holds = await self._acquiring(claim).run_async()
-        except DeadlockError as error:
-            detection = self._engine().link.settings.detect_deadlocks
-            if detection is True and not isinstance(error, AcquireTimeoutError):
-                raise AwaitedDeadlockError(*error.args) from None
+            return self._granted(claim, await self._acquiring(claim).run_async(), is_scoped)
+        except BaseException as error:
+            _abandon(claim)
+            if isinstance(error, DeadlockError):
+                detection = self._engine().link.settings.detect_deadlocks
+                if detection is True and not isinstance(error, AcquireTimeoutError):
+                    raise AwaitedDeadlockError(*error.args) from None
             raise
-        finally:
-            _settle(claim, holds)
-        return self._granted(holds, is_scoped)
 
-    def _acquiring(self, claim: Claim | None = None) -> Job[list[Hold]]:
+    def _acquiring(self, claim: Claim, makes_way: bool = True) -> Job[list[Hold]]:
         terms, engine = self._terms, self._engine()
-        if claim:
+        if makes_way:
             _returned.requesting(claim, terms, engine.link.settings.endpoints)
-            if claim.waiter:
-                terms = terms._replace(waiter=claim.waiter)
-        return Job(engine.loop, functools.partial(engine.acquire, terms), undo=give_back)
+        if claim.waiter:
+            terms = terms._replace(waiter=claim.waiter)
+        job = Job(engine.loop, functools.partial(engine.acquire, terms), undo=give_back)
+        claim.undo = job.abandon
+        return job
 
-    def _granted(self, holds: list[Hold], is_scoped: bool = True) -> H:
+    def _granted(self, claim: Claim, holds: list[Hold], is_scoped: bool = True) -> H:
+        _returned.requested(claim)
+        claim.holds = [hold.given_up for hold in holds]
         loop = holds[0].session.link.loop
         for hold in holds:
             hold.client = self._engine
@@ -249,12 +280,9 @@ class LockGroup(Acquirable[LeaseGroup]):
     _holding = LeaseGroup
 
 
-def _settle(claim: Claim, holds: list[Hold]) -> None:
-    """After a failure, what may still wait or be granted is a leftover of the session."""
+def _abandon(claim: Claim) -> None:
     _returned.requested(claim)
-    claim.holds = [hold.given_up for hold in holds]
-    if not holds:
-        claim.leave()
+    claim.abandon()
 
 
 def _report_loss(leases: list[H], kind: type[BaseException] | None) -> None:

@@ -213,6 +213,7 @@ class Job(Task[T]):
         self._loop = loop
         self._begin = work
         self._undo = undo
+        self._is_abandoned = False
 
     def run(self, *interrupts: Outcome[Any]) -> T:
         """Raises ClientClosedError if the loop stops or one of `interrupts` is set."""
@@ -223,7 +224,7 @@ class Job(Task[T]):
                 wait(self, self._loop.stopped, *interrupts)
             return self._report()
         except BaseException:
-            self._leave()
+            self.abandon()
             raise
 
     async def run_async(self, *interrupts: Outcome[Any]) -> T:
@@ -232,7 +233,7 @@ class Job(Task[T]):
                 await wait_async(self, self._loop.stopped, *interrupts)
             return self._report()
         except BaseException:
-            self._leave()
+            self.abandon()
             raise
 
     def _start(self) -> None:
@@ -250,11 +251,15 @@ class Job(Task[T]):
             return self.result()
         raise closed(self._loop.end_cause)
 
-    def _leave(self) -> None:
+    def abandon(self) -> None:
+        """The caller takes no result, even if `run` has returned it. It may say so repeatedly."""
         if not self.lasting:
             self._loop.post(self._abandon)
 
     def _abandon(self) -> None:
+        if self._is_abandoned:
+            return
+        self._is_abandoned = True
         if not self.done:
             self.cancel()
         elif self._undo and not self.error:

@@ -18,6 +18,7 @@ from ._periods import JobPeriod, PeriodResult, skipped, warn_of_mismatch
 from ._shutdown import Cancellations
 from ._threads import log
 from ._turn import Turn, guard_of
+from ._waiter import Claim
 from ._wrappers import Kind, kind_of, layers
 
 if TYPE_CHECKING:
@@ -90,19 +91,25 @@ class PeriodLock:
 
     def acquire(self) -> PeriodResult[None]:
         """Asks for the period. End a granted lease with `succeed` or `give_back`, or by `with`."""
-        request = self._request()
+        request, claim = self._request(), Claim(None)
         try:
-            return _granted(request.acquire(), None)
+            return _granted(request._acquire(claim, is_scoped=False), None)
         except AcquireTimeoutError as refusal:
             return _skip(request, refusal, logging.DEBUG)
+        except BaseException:
+            claim.abandon()
+            raise
 
     async def acquire_async(self) -> PeriodResult[None]:
         """As `acquire`. A cancellation withdraws the wait."""
-        request = self._request()
+        request, claim = self._request(), Claim(None)
         try:
-            return _granted(await request.acquire_async(), None)
+            return _granted(await request._acquire_async(claim, is_scoped=False), None)
         except AcquireTimeoutError as refusal:
             return _skip(request, refusal, logging.DEBUG)
+        except BaseException:
+            claim.abandon()
+            raise
 
     @overload
     def __call__(  # type: ignore[overload-overlap]  # A coroutine is a result, too.
@@ -126,14 +133,16 @@ class PeriodLock:
 
         def plain(*arguments: object, **options: object) -> PeriodResult[object]:
             request = self._request_of_call(arguments, options)
-            with Turn(request, request._terms.names) as turn:
-                value = turn.cover and turn.call(guard, function, *arguments, **options)
+            turn = Turn(request, request._terms.names)
+            value = turn.take(lambda _: turn.call(guard, function, *arguments, **options))
             return _result(request, turn, value)
 
         async def asynchronous(*arguments: object, **options: object) -> PeriodResult[object]:
             request = self._request_of_call(arguments, options)
-            async with Turn(request, request._terms.names) as turn:
-                value = turn.cover and await _finish(turn, guard, function, *arguments, **options)
+            turn = Turn(request, request._terms.names)
+            value = await turn.take_async(
+                lambda _: _finish(turn, guard, function, *arguments, **options)
+            )
             return _result(request, turn, value)
 
         return functools.wraps(function)(asynchronous if is_async else plain)
@@ -149,16 +158,16 @@ class PeriodLock:
 
     def _run(self, request: "Lock", work: Callable[[Lease], T]) -> PeriodResult[T]:
         guard = self._guard(work, awaits_result=False)
-        with Turn(request, request._terms.names) as turn:
-            value = turn.cover and turn.call(guard, work, turn.cover.lease)
+        turn = Turn(request, request._terms.names)
+        value = turn.take(lambda lease: turn.call(guard, work, lease))
         return _result(request, turn, value)
 
     async def _run_async(
         self, request: "Lock", work: Callable[[Lease], Awaitable[T]]
     ) -> PeriodResult[T]:
         guard = self._guard(work, awaits_result=True)
-        async with Turn(request, request._terms.names) as turn:
-            value = turn.cover and await _finish(turn, guard, work, turn.cover.lease)
+        turn = Turn(request, request._terms.names)
+        value = await turn.take_async(lambda lease: _finish(turn, guard, work, lease))
         return _result(request, turn, value)
 
     def _request(self) -> "Lock":

@@ -2,7 +2,7 @@
 
 import inspect
 import sys
-from collections.abc import Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from typing import Any
 
@@ -10,7 +10,7 @@ from . import _arguments
 from ._acquire import Terms
 from ._cover import Cover
 from ._errors import AcquireTimeoutError, DeadlockError
-from ._guard import Guard, NoSecondAcquire, Source
+from ._guard import Guard, NoSecondAcquire, Source, abandon
 from ._results import refuse_unstarted
 from ._waiter import Claim
 from ._wrappers import Function, Kind, kind_of, layers
@@ -34,6 +34,24 @@ class Turn:
         self._names = names
         self.cover: Cover | None = None
         self.refusal: AcquireTimeoutError | None = None
+        self._claim: Claim | None = None
+
+    def take(self, work: Callable[[Any], object]) -> object:
+        """Calls `work` with the lease. None after a refusal."""
+        try:
+            with self:
+                return self.cover and work(self.cover.lease)
+        except BaseException:
+            abandon(self._claim, self.cover.first if self.cover else None)
+            raise
+
+    async def take_async(self, work: Callable[[Any], Awaitable[object]]) -> object:
+        try:
+            async with self:
+                return self.cover and await work(self.cover.lease)
+        except BaseException:
+            abandon(self._claim, self.cover.first if self.cover else None)
+            raise
 
     def call(self, guard: Guard, work: Function, /, *arguments: object, **options: object) -> Any:
         source = NoSecondAcquire(self._names)
@@ -57,13 +75,13 @@ class Turn:
         return self
 
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
-        if self.cover and not sys.is_finalizing():
+        if self._claim and self.cover and not sys.is_finalizing():
             self._claim.leave()
             failed = self.cover.lease._is_failure(kind, *details)
             self.cover.first.end_and_wait(failed, raised=kind is not None)
 
     async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
-        if self.cover and not sys.is_finalizing():
+        if self._claim and self.cover and not sys.is_finalizing():
             self._claim.leave()
             failed = self.cover.lease._is_failure(kind, *details)
             await self.cover.first.end_and_wait_async(failed, raised=kind is not None)

@@ -8,6 +8,7 @@ because the next request waits for it as a leftover.
 """
 
 import itertools
+from collections.abc import Callable
 from contextvars import ContextVar
 from types import FrameType
 
@@ -30,6 +31,8 @@ class Claim:
         self.holds: list[Outcome[None]] | None = None
         """Set as its holds are given up; None until the outcome of the request is known."""
         self.waiter: str | None = None
+        self.undo: Callable[[], None] | None = None
+        """Withdraws the request, or gives back its grant."""
         if not self._enders:
             return
         claims = [it for it in _latest.get() if not it._is_gone()]
@@ -42,7 +45,16 @@ class Claim:
 
     def leave(self) -> None:
         """The block has ended, though its holds may last."""
-        self.calls, self._enders = [], []
+        self.calls, self._enders, self.undo = [], [], None
+
+    def abandon(self) -> None:
+        """The block does not begin. Whatever it waits for or holds is a leftover of the session."""
+        if self.undo:
+            self.undo()
+        self.holds = self.holds or []
+        for given_up in self.holds:
+            given_up.set(None)
+        self.leave()
 
     def _encloses(self, inner: "Claim", present: set[int]) -> bool:
         return self.task == inner.task and not present.isdisjoint(map(id, self._enders))
