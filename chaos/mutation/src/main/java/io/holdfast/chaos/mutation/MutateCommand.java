@@ -131,13 +131,16 @@ public final class MutateCommand implements Callable<Integer> {
       workers.forEach(WorkerProcess::close);
     }
     report.print(outcome);
+    if (!outcome.failing().isEmpty()) {
+      return CommandLine.ExitCode.SOFTWARE;
+    }
     if (writesPage) {
       List<String> arguments = command.getParseResult().originalArgs();
       ModuleTests tests =
           new ModuleTests(checkout.resolve("target/mutants"), mutator, ModuleTests.maven(checkout));
       SurvivorsPage.write(checkout, arguments, outcome.trials(), tests);
     }
-    return outcome.failing().isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+    return CommandLine.ExitCode.OK;
   }
 
   private Selection selection() throws IOException, InterruptedException {
