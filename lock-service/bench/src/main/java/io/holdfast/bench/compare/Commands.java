@@ -23,13 +23,16 @@ final class Commands {
 
   /**
    * Prints the seconds of wall, user and system time, then the peak kilobytes. Only the shell gives
-   * milliseconds, and only GNU time the memory. An exit code up to $1 is a success.
+   * milliseconds, and only GNU time the memory. An exit code up to $1 is a success if the output
+   * names the last argument, as a verdict does; a JVM that cannot start exits with 1 too.
    */
   private static final String TIMED =
       """
       most=$1; shift; TIMEFORMAT='%3R %3U %3S'
       { time command time -q -f %M -o "$0.peak" "$@" >"$0" 2>&1; } 2>&1
-      [ $? -le "$most" ] || { echo "$*:" >&2; tail "$0" >&2; exit 1; }
+      code=$?
+      ((code == 0)) || { ((code <= most)) && grep -qF -- "${!#}" "$0"; } ||
+        { echo "$*:" >&2; tail "$0" >&2; exit 1; }
       cat "$0.peak"
       """;
 
