@@ -9,12 +9,11 @@ import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.pages.Html;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -80,11 +79,13 @@ final class ServerExits {
   private final List<Window> windows = new ArrayList<>();
   private final List<Finding> violations = new ArrayList<>();
 
-  /** The faults that do not say whether they can have caused an exit. */
-  private final Set<String> undeclared = new TreeSet<>();
+  /**
+   * @param what the peer and its excuse
+   * @param undeclared the fault of that excuse, if it does not say whether it can cause an exit
+   */
+  private record Kind(String what, Optional<String> undeclared) {}
 
-  /** By peer and excuse. */
-  private final Map<String, Integer> counts = new TreeMap<>();
+  private final Map<Kind, Integer> counts = new TreeMap<>(Comparator.comparing(Kind::what));
 
   /** By peer. */
   private final Map<Integer, Long> lastMillis = new TreeMap<>();
@@ -122,7 +123,7 @@ final class ServerExits {
 
   private synchronized void countReplaced(int peer, long goneMillis) {
     String what = " was replaced before it was ready, by daemonizing or after a crash";
-    counts.merge("peer " + peer + what, 1, Integer::sum);
+    counts.merge(new Kind("peer " + peer + what, Optional.empty()), 1, Integer::sum);
     progress.say(FaultDriver.at(goneMillis) + "peer " + peer + what);
   }
 
@@ -160,16 +161,17 @@ final class ServerExits {
     if (excuse.isEmpty() && isByDesign.test(met.stream().map(it -> it.nemesis.name()).toList())) {
       excuse = Optional.of("by design");
     }
+    Optional<String> undeclared = Optional.empty();
     if (excuse.isEmpty()) {
-      Optional<String> fault =
+      undeclared =
           met.stream()
               .filter(it -> !it.nemesis.declaresExits())
               .findFirst()
               .map(it -> it.nemesis.name());
-      fault.ifPresent(undeclared::add);
-      excuse = fault.map(name -> "under " + name + ", which hit another peer");
+      excuse = undeclared.map(name -> "under " + name + ", which hit another peer");
     }
-    int count = counts.merge("peer " + peer + " " + excuse.orElse("by itself"), 1, Integer::sum);
+    Kind kind = new Kind("peer " + peer + " " + excuse.orElse("by itself"), undeclared);
+    int count = counts.merge(kind, 1, Integer::sum);
     String what = "peer " + peer + " ended " + excuse.orElse("by itself");
     progress.say(FaultDriver.at(goneMillis) + what + ": " + how);
     if (excuse.isEmpty() && count <= LISTED_PER_PEER_MAX) {
@@ -198,7 +200,13 @@ final class ServerExits {
 
   /** Why the exits allow no verdict; empty if they do. */
   synchronized Optional<Fact> unexplained() {
-    List<String> why = undeclared.stream().map(name -> UNDECLARED.replace("NAME", name)).toList();
+    List<String> why =
+        counts.keySet().stream()
+            .flatMap(it -> it.undeclared().stream())
+            .sorted()
+            .distinct()
+            .map(name -> UNDECLARED.replace("NAME", name))
+            .toList();
     return why.isEmpty()
         ? Optional.empty()
         : Optional.of(RunFact.UNEXPLAINED_EXITS.of(String.join("; ", why)));
@@ -206,7 +214,8 @@ final class ServerExits {
 
   synchronized Fact fact() {
     List<String> parts = new ArrayList<>();
-    counts.forEach((what, count) -> parts.add(what + " (" + Captions.count(count, "time") + ")"));
+    counts.forEach(
+        (kind, count) -> parts.add(kind.what() + " (" + Captions.count(count, "time") + ")"));
     unfollowedWhy.ifPresent(why -> parts.add("may go unnoticed: " + why));
     if (parts.isEmpty()) {
       parts.add("none seen that the harness did not cause");
