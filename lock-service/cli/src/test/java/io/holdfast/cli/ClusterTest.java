@@ -229,8 +229,18 @@ public class ClusterTest {
     String job =
         "trap ': >$1' TERM; echo $HOLDFAST_SESSION >$0.new; mv $0.new $0; until [ -e $2 ]; do sleep 0.1; done";
     CompletableFuture<Integer> running =
-        runAsync("lock", "jobs/adding", "--ttl=10m", "--grace=2m", "--", "sh", "-c", job,
-            session.toString(), terminated.toString(), done.toString());
+        runAsync(
+            "lock",
+            "jobs/adding",
+            "--ttl=10m",
+            "--grace=2m",
+            "--",
+            "sh",
+            "-c",
+            job,
+            session.toString(),
+            terminated.toString(),
+            done.toString());
     try {
       await("the command starts").until(() -> Files.exists(session));
       String id = Files.readString(session).strip();
@@ -240,7 +250,8 @@ public class ClusterTest {
 
       await("the command gets SIGTERM").until(() -> Files.exists(terminated));
       for (String lock : List.of("jobs/adding", "jobs/added")) {
-        assertThat(run("lock", lock, "--wait=0s", "--", "true")).isEqualTo(ExitCodes.LOCK_NOT_GRANTED);
+        assertThat(run("lock", lock, "--wait=0s", "--", "true"))
+            .isEqualTo(ExitCodes.LOCK_NOT_GRANTED);
       }
     } finally {
       Files.createFile(done);
@@ -259,11 +270,15 @@ public class ClusterTest {
     await("the command starts").until(() -> Files.exists(started));
     assertThat(run("force-release", "jobs/forced", "--yes", "--reason", "stuck & gone"))
         .isEqualTo(0);
-    StringBuilder logs = new StringBuilder();
-    for (ClusterPlan.PeerPlan peer : cluster.plan().peers()) {
-      logs.append(Files.readString(peer.logFile()));
-    }
-    assertThat(logs).contains("stuck & gone");
+    await("the reason is in the audit trail")
+        .until(
+            () -> {
+              StringBuilder logs = new StringBuilder();
+              for (ClusterPlan.PeerPlan peer : cluster.plan().peers()) {
+                logs.append(Files.readString(peer.logFile()));
+              }
+              return logs.toString().contains("stuck & gone");
+            });
     assertThat(running.get(60, TimeUnit.SECONDS)).isEqualTo(ExitCodes.LEASE_LOST);
   }
 
