@@ -91,7 +91,7 @@ class LocalHostIT {
         file,
         """
         {"name": "pair", "hosts": ["127.0.0.1", "127.0.0.2"], "shell": "env ON={{name}} sh", "port": %d,
-         "start": "touch pid{{peer}}; while [ -e pid{{peer}} ]; do python3 server.py --host={{host}} --port={{port}} --peer={{peer}} --data=. >>log 2>&1 & echo $! >pid{{peer}}; wait; done",
+         "start": "mkdir -p data{{peer}}; touch pid{{peer}}; while [ -e pid{{peer}} ]; do python3 server.py --host={{host}} --port={{port}} --peer={{peer}} --data=data{{peer}} >>log 2>&1 & echo $! >pid{{peer}}; wait; done",
          "stop": "pid=$(cat pid{{peer}}); rm pid{{peer}}; kill $pid", "find": "cat pid{{peer}}",
          "driver": "python3 driver.py", "promises": ["tokens", "leases"],
          "faults": {"stray": {"on": "host",
