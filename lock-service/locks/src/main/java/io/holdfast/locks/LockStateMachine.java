@@ -177,9 +177,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   }
 
   /**
-   * {@inheritDoc}
-   *
-   * <p>Opening a view is cheap for any size of the state. While it is open, the first change of a
+   * Opening a view is cheap for any size of the state. While it is open, the first change of a
    * lock or session that the view has not read yet costs one encoding. Views stay readable after a
    * restore replaced the state.
    */
@@ -188,7 +186,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     return new StateView(state);
   }
 
-  /** {@inheritDoc} Pieces that are damaged, foreign or cut off are reported by finish(). */
+  /** Pieces that are damaged, foreign or cut off are reported by finish(). */
   @Override
   public Restore beginRestore() {
     return new StateRestore(
