@@ -177,8 +177,8 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   }
 
   /**
-   * Opening a view is cheap for any size of the state. While it is open, the first change of a
-   * lock or session that the view has not read yet costs one encoding. Views stay readable after a
+   * Opening a view is cheap for any size of the state. While it is open, the first change of a lock
+   * or session that the view has not read yet costs one encoding. Views stay readable after a
    * restore replaced the state.
    */
   @Override
