@@ -165,6 +165,26 @@ class FoundingTest {
     assertThat(core.hasFoundedAlone()).as("no peer is left").isTrue();
   }
 
+  /** The members of a cluster that misses the peer may take that long to send to it. */
+  @Test
+  void aPeerThatIsToldOfNoOtherListensForSixHeartbeatsAlthoughItsTimeoutIsShorter() {
+    Configuration alone = Configuration.ofVoters(List.of(member(1)));
+    Timing slowHeartbeats = new Timing(150, 300, 1_000, 2_000, 30, 0);
+    RaftCore core =
+        new RaftCore(
+            TestSettings.core(
+                new PeerId(1), alone, slowHeartbeats, ReplicationLimits.DEFAULT, 0, false),
+            EMPTY,
+            new Random(1),
+            0);
+    cores.put(new PeerId(1), core);
+
+    run(6 * 150);
+    assertThat(core.lastEntry()).isEqualTo(EntryId.NONE);
+    run(3_000);
+    assertThat(core.hasFoundedAlone()).isTrue();
+  }
+
   @Test
   void anOperatorMayGiveUpAMinority() {
     add(1, EMPTY, false);

@@ -1,10 +1,12 @@
 package io.holdfast.raft.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.Message;
+import io.holdfast.raft.message.Message.ApplicationMessage;
 import io.holdfast.raft.message.Message.Heartbeat;
 import io.holdfast.raft.message.Message.VoteRequest;
 import io.holdfast.raft.message.Sender;
@@ -13,6 +15,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MailboxTest {
   private static final Sender PEER = Sender.of(new PeerId(2));
@@ -46,6 +50,32 @@ class MailboxTest {
     assertThat(mailbox.droppedMessages()).isEqualTo(3);
     mailbox.received(PEER, new Heartbeat(1, 0, 4));
     assertThat(messages(mailbox)).containsExactly(new Heartbeat(1, 0, 4));
+  }
+
+  @Test
+  void thePayloadOfAnApplicationMessageCountsTowardsTheLimitOfBytes() {
+    Mailbox mailbox = mailbox(10, 1);
+    Message large = new ApplicationMessage(new byte[400 << 10]);
+    for (int i = 0; i < 3; i++) {
+      mailbox.received(PEER, large);
+    }
+    assertThat(messages(mailbox)).hasSize(2);
+    assertThat(mailbox.droppedMessages()).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 1, 1, 1, 1, mailboxMessagesMax",
+    "1, 0, 1, 1, 1, mailboxBytesMax",
+    "1, 1, 0, 1, 1, mailboxTasksMax",
+    "1, 1, 1, 0, 1, applySliceEntriesMax",
+    "1, 1, 1, 1, 0, commandBytesMax"
+  })
+  void aLimitOfZeroIsRefusedByName(
+      int messages, long bytes, int tasks, int slice, int command, String field) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new NodeLimits(messages, bytes, tasks, slice, command))
+        .withMessageStartingWith(field + " is 0");
   }
 
   @Test

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -127,6 +128,19 @@ class RaftNodeTest {
     assertThat(node.nextWakeNanos()).isEqualTo(1);
     node.turn(2);
     assertThat(heard).containsExactly("first", "second");
+    node.close();
+  }
+
+  /** The service admits fewer requests after a long turn. */
+  @Test
+  void theApplicationLearnsWhetherTheTurnIsLong() {
+    RaftNode<Long> node = node(new ArrayList<>());
+    AtomicBoolean isLong = new AtomicBoolean();
+    node.endTurnsWhen(isLong::get);
+    node.start(0);
+    assertThat(node.isTurnLong()).isFalse();
+    isLong.set(true);
+    assertThat(node.isTurnLong()).isTrue();
     node.close();
   }
 

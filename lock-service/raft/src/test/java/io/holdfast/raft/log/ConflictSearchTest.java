@@ -6,6 +6,7 @@ import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.message.MatchResult;
 import io.holdfast.raft.message.MatchResult.Matched;
+import io.holdfast.raft.message.MatchResult.TermNotMatched;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -94,6 +95,18 @@ class ConflictSearchTest {
       int bound = Math.min(terms(leader, match), terms(follower, match)) + 3;
       assertThat(search.probes()).isLessThanOrEqualTo(bound);
     }
+  }
+
+  @Test
+  void aTermOlderThanTheLeadersSnapshotIsSkippedAtOnce() {
+    RaftLog leader = new RaftLog(new EntryId(3, 5), List.of());
+    for (long index = 6; index <= 100; index++) {
+      leader.append(Entry.noOp(new EntryId(index < 100 ? 3 : 4, index)));
+    }
+
+    long next = ConflictSearch.nextAfterRefusal(leader, leader.idAt(99), new TermNotMatched(2, 10));
+
+    assertThat(next).isEqualTo(10);
   }
 
   private static RaftLog diverge(List<Long> common, long term, Random random, int parity) {

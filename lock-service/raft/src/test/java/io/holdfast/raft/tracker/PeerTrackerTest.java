@@ -120,4 +120,19 @@ class PeerTrackerTest {
     assertThat(tracker.inflightBytes()).isZero();
     assertThat(tracker.maySendEntries()).isTrue();
   }
+
+  /** Heartbeats share the link, so its queue must get short. */
+  @Test
+  void theWindowOfABacklogShrinksWithEachLateAnswer() {
+    tracker.fetchEnded();
+    for (int index = 61; index <= 63; index++) {
+      tracker.sentEntries(index, 300, 0);
+    }
+    tracker.heard(10_000_000_000L);
+    tracker.matched(60, 61, 60);
+    assertThat(tracker.maySendEntries()).as("600 bytes in a window of 700").isTrue();
+    tracker.matched(61, 62, 60);
+    tracker.sentEntries(64, 200, tracker.lastHeardNanos());
+    assertThat(tracker.maySendEntries()).as("500 bytes in a window of 400").isFalse();
+  }
 }
