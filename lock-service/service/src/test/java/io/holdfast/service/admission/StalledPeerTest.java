@@ -85,6 +85,17 @@ class StalledPeerTest {
   }
 
   @Test
+  void aClientWithAPrincipalIsToldTheReasonToo() {
+    long token = queueBehindRival();
+    follower.health().stallUntil(Long.MAX_VALUE);
+    requireSentAway(token, "disk-stalled", "is waiting for its disk");
+
+    Reply refused = waiter.await(waiter.sendAs("alice", new Request.OpenSession("a", 60_000, "")));
+
+    assertThat(((Reply.Failed) refused).reason()).isEqualTo("disk-stalled");
+  }
+
+  @Test
   void aFollowerThatIsAlwaysALittleBehindServes() {
     follower.health().syncMillis(900, 1_000);
     for (int i = 0; i < 100; i++) {
