@@ -255,6 +255,31 @@ class HoldTest {
   }
 
   @Test
+  void onlyALeaseThatIsCollectedWithoutAReleaseIsReportedAsDropped() {
+    List<String> dropped = new ArrayList<>();
+    ClientListener listener =
+        new ClientListener() {
+          @Override
+          public void leaseDropped(String lock, long token) {
+            dropped.add(lock + " " + token);
+          }
+        };
+    Script own = new Script();
+    HoldfastClient careless = own.builder("a:1").listener(listener).build();
+    Lease kept = own.held(careless.lock("kept"), 4);
+    own.held(careless.lock("dropped"), 5);
+
+    for (int look = 0; look < 20 && dropped.isEmpty(); look++) {
+      System.gc();
+      own.advanceMillis(15_000);
+    }
+    own.advanceMillis(30_000);
+
+    assertThat(dropped).containsExactly("dropped 5");
+    assertThat(kept.isValid()).isTrue();
+  }
+
+  @Test
   void waiterAndTraceAreNamed() {
     Request.Acquire asked = acquireTraced(new Script());
     assertThat(asked.waiter()).isEqualTo("import");
