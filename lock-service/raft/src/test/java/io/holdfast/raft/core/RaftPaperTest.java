@@ -423,6 +423,36 @@ class RaftPaperTest {
   }
 
   @Test
+  @DisplayName("thesis §3.10 a stalled round adds its entry only once the transfer is given up")
+  void aStalledRoundAddsNoEntryDuringATransfer() {
+    CoreBench bench = CoreBench.ofFresh(3);
+    bench.elect(1);
+    bench.core(1).readIndex(1);
+    bench.collect(1);
+    stallRound(bench, 6);
+    bench.batches().clear();
+    assertThat(bench.core(1).transferLeadership(id(2))).isNull();
+
+    // An entry would leave the target behind, and cost it the votes of those who have that entry.
+    stallRound(bench, 11);
+    assertThat(bench.core(1).transferTarget()).contains(id(2));
+    assertThat(bench.batches()).isEmpty();
+
+    stallRound(bench, 1);
+    assertThat(bench.core(1).transferTarget()).isEmpty();
+    assertThat(bench.batches()).flatExtracting(it -> it.entries()).hasSize(1);
+  }
+
+  /** The leader hears its followers, but only their replies to an earlier round. */
+  private static void stallRound(CoreBench bench, int heartbeats) {
+    for (int i = 0; i < heartbeats; i++) {
+      bench.tick(1, Timing.DEFAULT.heartbeatMillis());
+      bench.step(2, 1, new HeartbeatReply(1, 0));
+      bench.step(3, 1, new HeartbeatReply(1, 0));
+    }
+  }
+
+  @Test
   @DisplayName("thesis §3.10 S138 S139 impossible targets are refused, another one replaces")
   void impossibleTargetsAreRefused() {
     CoreBench bench = CoreBench.ofFresh(3);
