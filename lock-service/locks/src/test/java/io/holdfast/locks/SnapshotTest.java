@@ -60,6 +60,20 @@ class SnapshotTest {
   }
 
   @Test
+  void aViewKeepsTheLocksBehindMoreNewOnesThanOnePieceSkips() {
+    Machine m = new Machine().checkingEvery(100);
+    long session = m.open();
+    m.lock(session, "old");
+    byte[] expected = Snapshots.bytes(m.machine);
+    try (StateMachine.SnapshotView view = m.machine.beginSnapshot()) {
+      for (int at = 0; at < 600; at++) {
+        assertThat(m.lock(session, "new-" + at)).isInstanceOf(CommandResult.Granted.class);
+      }
+      assertThat(Snapshots.rest(view, 1_024)).isEqualTo(expected);
+    }
+  }
+
+  @Test
   void aViewOutlivesTheRestoreOfAnotherState() {
     LockStateMachine machine = busy(2, 1_000);
     byte[] expected = Snapshots.bytes(machine);
