@@ -10,6 +10,7 @@ import io.holdfast.api.Grant;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
+import io.holdfast.api.WaitEnd;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +99,30 @@ class StaleGrantTest {
         .answer(Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, true, null));
     script.advanceMillis(1);
     assertAsksAgain(acquiring);
+  }
+
+  @Test
+  void endOfTheSessionThatOvertakesTheCheckOfAGrantCounts() {
+    script.holds = List.of(new Grant("x", 4), new Grant("y", 4));
+    script.checkAnswer = null;
+    Lease other = script.held(client.lock("y"));
+    CompletableFuture<Lease> acquiring = waiting(client.lock("x"));
+    script.reconnect();
+    RequestMessage asked = script.line().last(Request.Acquire.class);
+    script.line().answer(asked, new Reply.Granted("x", 4, SESSION, 100, true, null));
+    RequestMessage check = script.line().last(Request.Check.class);
+    assertThat(check.request()).isEqualTo(new Request.Check("x", 4, false));
+    assertThat(other.isValid()).isTrue();
+
+    script
+        .line()
+        .tell(
+            new Event.WaitEnded(
+                SESSION, Script.idOf(asked), "x", WaitEnd.SESSION_ENDED, List.of()));
+    script.line().answer(check, new Reply.Checked(true, 4, List.of()));
+
+    assertThat(other.isValid()).isFalse();
+    assertThat(acquiring).isNotCompleted();
   }
 
   @Test
