@@ -1,5 +1,7 @@
 package io.holdfast.api;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The number of a grant of one lock. Later grants of the lock always have greater tokens. So a
  * resource that remembers the greatest one can refuse a holder whose lease is over.
@@ -17,6 +19,17 @@ public record FencingToken(long value) implements Comparable<FencingToken> {
   @Override
   public int compareTo(FencingToken other) {
     return Long.compare(value, other.value);
+  }
+
+  // Written out, because the generated methods are slow until C2 has compiled their callers.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof FencingToken that && value == that.value;
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(value);
   }
 
   @Override

@@ -64,8 +64,7 @@ public final class Names {
    * @return the problem and its fix, or null when the text is good
    */
   public static @Nullable String textProblem(String text, int bytesMin, int bytesMax) {
-    for (int at = 0; at < text.length(); at++) {
-      char c = text.charAt(at);
+    for (char c : text.toCharArray()) {
       if (c < 0x20 || (c >= 0x7f && c < 0xa0)) {
         return String.format("must not contain control characters; remove U+%04X", (int) c);
       }
@@ -107,9 +106,10 @@ public final class Names {
 
   /** The length of a text in UTF-8; -1 if a surrogate stands alone, which has no UTF-8 form. */
   public static int utf8Bytes(String text) {
+    char[] chars = text.toCharArray();
     int bytes = 0;
-    for (int at = 0; at < text.length(); at++) {
-      char c = text.charAt(at);
+    for (int at = 0; at < chars.length; at++) {
+      char c = chars[at];
       if (c < 0x80) {
         bytes++;
       } else if (c < 0x800) {
@@ -117,8 +117,8 @@ public final class Names {
       } else if (!Character.isSurrogate(c)) {
         bytes += 3;
       } else if (Character.isHighSurrogate(c)
-          && at + 1 < text.length()
-          && Character.isLowSurrogate(text.charAt(at + 1))) {
+          && at + 1 < chars.length
+          && Character.isLowSurrogate(chars[at + 1])) {
         bytes += 4;
         at++;
       } else {

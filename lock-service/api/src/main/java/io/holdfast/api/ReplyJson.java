@@ -558,9 +558,11 @@ final class ReplyJson {
   }
 
   static List<Grant> takeGrants(List<JsonFields> objects) {
-    return objects.stream()
-        .map(grant -> new Grant(grant.requiredLock("lock"), positive(grant, "token")))
-        .toList();
+    List<Grant> grants = new ArrayList<>();
+    for (JsonFields grant : objects) {
+      grants.add(new Grant(grant.requiredLock("lock"), positive(grant, "token")));
+    }
+    return List.copyOf(grants);
   }
 
   static List<Holder> takeHolders(List<JsonFields> objects) {

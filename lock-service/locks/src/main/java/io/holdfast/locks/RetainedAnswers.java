@@ -94,10 +94,18 @@ final class RetainedAnswers {
 
   /** Takes an answer that has left its window. */
   void take(RequestId id, Answer answer, Predicate<HoldRef> isHeld) {
-    List<HoldRef> holds = holdsOf(answer);
-    if (holds.stream().noneMatch(isHeld) || !putGrant(id, answer)) {
+    if (!holdsAny(answer, isHeld) || !putGrant(id, answer)) {
       forget(id);
     }
+  }
+
+  private static boolean holdsAny(Answer answer, Predicate<HoldRef> isHeld) {
+    for (HoldRef hold : holdsOf(answer)) {
+      if (isHeld.test(hold)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** False if an earlier request got one of these holds, as it could at feature level 0. */
@@ -125,7 +133,7 @@ final class RetainedAnswers {
   void holdEnded(HoldRef hold, Predicate<HoldRef> isHeld) {
     RequestId id = requestOf.get(hold);
     Answer answer = id == null ? null : grants.get(id);
-    if (id != null && answer != null && holdsOf(answer).stream().noneMatch(isHeld)) {
+    if (id != null && answer != null && !holdsAny(answer, isHeld)) {
       grants.remove(id);
       holdsOf(answer).forEach(requestOf::remove);
       grantBytes -= Weight.of(answer.result());
@@ -134,11 +142,14 @@ final class RetainedAnswers {
   }
 
   private static List<HoldRef> holdsOf(Answer answer) {
-    List<CommandResult.Granted> granted =
-        answer.result() instanceof CommandResult.GrantedAll all
-            ? all.grants()
-            : answer.result() instanceof CommandResult.Granted one ? List.of(one) : List.of();
-    return granted.stream().map(one -> new HoldRef(one.lock(), one.token())).toList();
+    if (answer.result() instanceof CommandResult.GrantedAll all) {
+      return all.grants().stream().map(RetainedAnswers::holdOf).toList();
+    }
+    return answer.result() instanceof CommandResult.Granted one ? List.of(holdOf(one)) : List.of();
+  }
+
+  private static HoldRef holdOf(CommandResult.Granted granted) {
+    return new HoldRef(granted.lock(), granted.token());
   }
 
   /** Only the peer that generated a key repeats it, and soon; so a plain window is enough. */

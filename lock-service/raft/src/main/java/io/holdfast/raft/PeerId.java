@@ -1,5 +1,7 @@
 package io.holdfast.raft;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The identity of one peer of a cluster. After a peer was removed, its identity is never used
  * again.
@@ -18,6 +20,17 @@ public record PeerId(int value) implements Comparable<PeerId> {
   @Override
   public int compareTo(PeerId other) {
     return Integer.compare(value, other.value);
+  }
+
+  // Written out, because the generated methods are slow until C2 has compiled their callers.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof PeerId that && value == that.value;
+  }
+
+  @Override
+  public int hashCode() {
+    return value;
   }
 
   @Override

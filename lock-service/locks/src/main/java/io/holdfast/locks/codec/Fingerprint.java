@@ -99,8 +99,8 @@ public enum Fingerprint {
       return mix(hash, text.hashCode());
     }
     int mixed = mix(hash, text.length());
-    for (int at = 0; at < text.length(); at++) {
-      mixed = mix(mixed, text.charAt(at));
+    for (char c : text.toCharArray()) {
+      mixed = mix(mixed, c);
     }
     return mixed;
   }

@@ -2,6 +2,7 @@ package io.holdfast.locks.command;
 
 import io.holdfast.api.Limits;
 import io.holdfast.api.Names;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The name of a lock: 1 to 512 bytes of UTF-8, segments separated by {@code /}. No segment is
@@ -33,6 +34,17 @@ public record LockName(String value) implements Comparable<LockName> {
   @Override
   public int compareTo(LockName other) {
     return value.compareTo(other.value);
+  }
+
+  // Written out, because the generated methods are slow until C2 has compiled their callers.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof LockName that && value.equals(that.value);
+  }
+
+  @Override
+  public int hashCode() {
+    return value.hashCode();
   }
 
   @Override

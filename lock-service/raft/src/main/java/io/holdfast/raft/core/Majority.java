@@ -24,9 +24,9 @@ final class Majority {
   /** How long ago this was last true of a majority, the leader included. */
   long ageNanos(ToLongFunction<PeerTracker> time) {
     // Counted back from now, because times may be negative and the quorum needs the smallest ages.
+    ToLongFunction<PeerTracker> ago = tracker -> time.applyAsLong(tracker) - state.now();
     return -Quorum.reachedBy(
-        state.configuration(),
-        peer -> valueOf(peer, it -> time.applyAsLong(it) - state.now(), 0, Long.MIN_VALUE / 2));
+        state.configuration(), peer -> valueOf(peer, ago, 0, Long.MIN_VALUE / 2));
   }
 
   /**

@@ -73,6 +73,7 @@ public final class NodeRunner implements AutoCloseable {
   private final Visits visits;
   private final Scheduler scheduler;
   private final Thread thread;
+  private final Runnable visit = this::visit;
   private final AtomicReference<Turning> turning = new AtomicReference<>(Turning.OWN_THREAD_NEXT);
 
   /** When the loop must run at the latest. */
@@ -114,7 +115,7 @@ public final class NodeRunner implements AutoCloseable {
 
   private void workArrived() {
     if (!noted()) {
-      visits.pay(this::visit);
+      visits.pay(visit);
     }
   }
 

@@ -60,6 +60,9 @@ public final class Connections {
    *     what an earlier one began with
    */
   public void beginTurn(boolean hearsAnew) {
+    if (!hasNotices()) {
+      return;
+    }
     // Departures first: if a client has left, its arrival was noted before.
     if (hearsAnew) {
       drain(went, going::add);
