@@ -96,8 +96,11 @@ final class FollowerRole {
     long compared = Math.min(heartbeat.commit(), state.matchedWithLeader());
     state.commitTo(Math.max(state.commitIndex(), compared));
     boolean follows = heartbeat.commit() <= state.commitIndex();
-    state.outbox.send(
-        from, new HeartbeatReply(state.currentTerm(), follows ? heartbeat.round() : 0));
+    if (!follows) {
+      state.outbox.send(from, new HeartbeatReply(state.currentTerm(), 0));
+    } else if (heartbeat.round() != Heartbeat.COMMIT_NOTICE) {
+      state.outbox.send(from, new HeartbeatReply(state.currentTerm(), heartbeat.round()));
+    }
   }
 
   /**

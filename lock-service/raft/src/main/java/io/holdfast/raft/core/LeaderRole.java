@@ -13,6 +13,7 @@ import io.holdfast.raft.message.MatchResult.IndexNotMatched;
 import io.holdfast.raft.message.MatchResult.Matched;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.Message.AppendEntriesReply;
+import io.holdfast.raft.message.Message.Heartbeat;
 import io.holdfast.raft.message.Message.HeartbeatReply;
 import io.holdfast.raft.message.Message.InstallSnapshotReply;
 import io.holdfast.raft.message.Message.TimeoutNow;
@@ -442,7 +443,7 @@ final class LeaderRole {
           behind.add(tracker);
         }
       }
-      replicator.heartbeat(behind, reads.round());
+      replicator.heartbeat(behind, Heartbeat.COMMIT_NOTICE);
     }
     confirmReads();
   }

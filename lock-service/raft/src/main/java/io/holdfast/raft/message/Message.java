@@ -139,8 +139,12 @@ public sealed interface Message {
    * A sign of life that carries no entries and no claim about the receiver's log.
    *
    * @param commit at most the receiver's known match index, so that it may be followed unchecked
+   * @param round of reads, or {@link #COMMIT_NOTICE}
    */
   record Heartbeat(long term, long commit, long round) implements Message {
+    /** In place of a round: the leader only tells its commit index, and needs no reply. */
+    public static final long COMMIT_NOTICE = 0;
+
     @Override
     public Kind kind() {
       return Kind.HEARTBEAT;

@@ -133,9 +133,7 @@ final class TimerPaths implements Ledger.Listener, ClientNetwork.Tap, PeerNetwor
     } else {
       boolean isPeriodic = world.now() - link.heartbeatNanos >= timing.heartbeatNanos();
       markIf(isPeriodic, "heartbeat");
-      markIf(
-          !isPeriodic && last.round() == heartbeat.round() && last.commit() < heartbeat.commit(),
-          "commit notification");
+      markIf(heartbeat.round() == Message.Heartbeat.COMMIT_NOTICE, "commit notification");
     }
     if (link.transferTerm == heartbeat.term()
         && world.now() - link.transferNanos > timing.electionTimeoutMaxNanos()) {
