@@ -3,6 +3,7 @@ package io.holdfast.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.raft.message.Message;
+import io.holdfast.raft.message.Message.AppendEntries;
 import io.holdfast.raft.message.Message.Heartbeat;
 import io.holdfast.raft.message.Message.HeartbeatReply;
 import java.util.List;
@@ -43,5 +44,17 @@ class CommitNoticeTest {
     bench.step(1, 2, new Heartbeat(term, leader.commitIndex() + 1, Heartbeat.COMMIT_NOTICE));
 
     assertThat(underWay()).containsExactly(new HeartbeatReply(term, 0));
+  }
+
+  /** A follower of the previous release replies so to every notice. */
+  @Test
+  void aReplyMakesTheLeaderCompareTheLogsOnce() {
+    bench.step(2, 1, new HeartbeatReply(leader.currentTerm(), 0));
+    assertThat(underWay()).singleElement().isInstanceOf(AppendEntries.class);
+
+    bench.deliver(envelope -> envelope.to().value() == 2);
+    bench.deliver(envelope -> envelope.to().value() == 1);
+
+    assertThat(underWay()).isEmpty();
   }
 }
