@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.cli.bench.Load;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
-import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
@@ -414,9 +413,8 @@ public class ClusterTest {
 
   /** A command in a process of its own. */
   private static ProcessBuilder process(String command, String... arguments) {
-    List<String> line = new ArrayList<>(List.of(RunningJava.program(), "-XX:TieredStopAtLevel=1"));
-    line.addAll(RunningJava.classOptions());
-    line.addAll(List.of(Main.class.getName(), command));
+    List<String> line = CommandProcess.program();
+    line.add(command);
     line.add("--endpoints=" + String.join(",", cluster.plan().clientAddresses()));
     line.addAll(List.of(arguments));
     return new ProcessBuilder(line);

@@ -26,11 +26,20 @@ public final class CommandProcess implements AutoCloseable {
   /** The build may run under nohup or in the background, where HUP or INT is ignored. */
   static ProcessBuilder builder(List<String> arguments) {
     List<String> line = new ArrayList<>(List.of("env", "--default-signal", "setsid"));
-    line.addAll(List.of(RunningJava.program(), "-XX:TieredStopAtLevel=1"));
-    line.addAll(RunningJava.classOptions());
-    line.add(Main.class.getName());
+    line.addAll(program());
     line.addAll(arguments);
     return new ProcessBuilder(line);
+  }
+
+  /** The words before a command's name. As in the launcher, its JVM is set up for a short life. */
+  public static List<String> program(String... jvmOptions) {
+    List<String> line = new ArrayList<>(List.of(RunningJava.program()));
+    line.addAll(RunningJava.withCollector(List.of("-XX:TieredStopAtLevel=1")));
+    line.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
+    line.addAll(List.of(jvmOptions));
+    line.addAll(RunningJava.classOptions());
+    line.add(Main.class.getName());
+    return line;
   }
 
   public Process process() {

@@ -4,8 +4,7 @@ import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.ClusterTest;
-import io.holdfast.cli.Main;
-import io.holdfast.cli.cluster.RunningJava;
+import io.holdfast.cli.CommandProcess;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LockInfo;
 import java.io.IOException;
@@ -135,10 +134,9 @@ class CallingScriptTest {
 
   private void start(String command, String job) throws IOException {
     String line =
-        "'%s' -XX:TieredStopAtLevel=1 %s %s --ttl=1h -e %s %s %s; echo %s $?"
+        "'%s' %s --ttl=1h -e %s %s %s; echo %s $?"
             .formatted(
-                RunningJava.program(),
-                Main.class.getName(),
+                String.join("' '", CommandProcess.program()),
                 command,
                 peer.endpoint(),
                 lock,
@@ -155,7 +153,6 @@ class CallingScriptTest {
             "-qc",
             line,
             "/dev/null");
-    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     builder.environment().put("JOB", job);
     terminal = builder.redirectOutput(folder.resolve("screen").toFile()).start();
   }

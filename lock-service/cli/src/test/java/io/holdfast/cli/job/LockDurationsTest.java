@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.holdfast.cli.Main;
+import io.holdfast.cli.CommandProcess;
 import io.holdfast.cli.RunningCommand;
-import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.cli.common.ExitCodes;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
@@ -63,15 +62,6 @@ class LockDurationsTest {
     line.add("--endpoints=" + peer.endpoint());
     line.addAll(List.of(options.split(" ")));
     line.addAll(List.of("--", "sh", "-c", script, folder.toString()));
-    return line;
-  }
-
-  private static List<String> ownProcess() {
-    List<String> line = new ArrayList<>();
-    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    line.add("-XX:TieredStopAtLevel=1");
-    line.addAll(RunningJava.classOptions());
-    line.add(Main.class.getName());
     return line;
   }
 
@@ -142,7 +132,7 @@ class LockDurationsTest {
   @Test
   void aNestedJobLeavesNothingForTheEnclosingOneToTerminate() throws Exception {
     List<String> line = line("--shared --children-wait=0s", "exec \"$@\"");
-    line.addAll(ownProcess());
+    line.addAll(CommandProcess.program());
     line.addAll(line("--shared --ttl=1h", "true"));
     RunningCommand job = new RunningCommand(line);
     assertThat(job.awaitExit()).as(job.output()).isZero();
@@ -170,7 +160,7 @@ class LockDurationsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void sigtermIsAFailure(boolean afterFailure) throws Exception {
-    List<String> line = ownProcess();
+    List<String> line = CommandProcess.program();
     String options = "--wait=0s --keep-for=1h" + (afterFailure ? " --keep-after-failure" : "");
     line.addAll(line(options, "touch $0/begun; exec sleep 600"));
     Process job = new ProcessBuilder(line).start();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.ClusterTest;
+import io.holdfast.cli.CommandProcess;
 import io.holdfast.cli.Main;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.fixtures.Waits;
@@ -151,8 +152,8 @@ class LockSignalsTest {
 
   private List<String> command(List<String> before, String lock) {
     List<String> line = new ArrayList<>(before);
-    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    line.addAll(List.of("-XX:TieredStopAtLevel=1", Main.class.getName(), "lock", endpoints()));
+    line.addAll(CommandProcess.program());
+    line.addAll(List.of("lock", endpoints()));
     line.addAll(List.of("--ttl=10m", lock, "sh", "-c", JOB, folder.resolve("finish").toString()));
     return line;
   }
@@ -164,7 +165,6 @@ class LockSignalsTest {
   private BufferedReader start(List<String> line) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT);
-    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     builder.environment().put(JobSignals.SUSPEND_SIGNAL_VARIABLE, "26");
     wrapper = builder.start();
     return wrapper.inputReader(UTF_8);

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.ClusterTest;
-import io.holdfast.cli.Main;
+import io.holdfast.cli.CommandProcess;
 import io.holdfast.cli.RunningCommand;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
@@ -88,14 +88,10 @@ class OnceTest {
   /** In a process of its own, whose whole output cron would mail. It does not inherit nohup. */
   private Process host(boolean atTerminal, String options, String script) throws Exception {
     List<String> words = new ArrayList<>(List.of("env", "--default-signal=HUP"));
-    words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    words.addAll(
-        List.of(
-            "-XX:TieredStopAtLevel=1", "-Dholdfast.terminal=" + atTerminal, Main.class.getName()));
+    words.addAll(CommandProcess.program("-Dholdfast.terminal=" + atTerminal));
     words.addAll(line(options, "--", "sh", "-c", script, folder.toString()));
     ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
     builder.environment().keySet().retainAll(List.of("PATH"));
-    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     return builder.redirectOutput(folder.resolve("mail").toFile()).start();
   }
 
