@@ -10,6 +10,7 @@ import com.google.common.hash.Hashing;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.holdfast.cli.cluster.Folders;
+import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.cli.http.Problem;
@@ -208,25 +209,24 @@ final class LocalStatefulSet implements AutoCloseable {
     Files.move(folder.resolve("hosts.new"), names, StandardCopyOption.ATOMIC_MOVE);
     for (int ordinal : ordinals) {
       String address = addresses.get(ordinal);
+      List<String> command = new ArrayList<>(List.of(RunningJava.program()));
+      command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m"));
+      command.add("-Djdk.net.hosts.file=" + names);
+      command.addAll(RunningJava.classOptions());
+      command.addAll(
+          List.of(
+              "io.holdfast.cli.Main",
+              "pod",
+              "--name=" + NAME + "-" + ordinal,
+              "--namespace=" + NAMESPACE,
+              "--service=" + SERVICE,
+              "--data=" + disk(ordinal),
+              "--api=http://127.0.0.1:" + api.getAddress().getPort(),
+              "--account=" + folder.resolve("account"),
+              "--set=peer.bind-host=" + address,
+              "--set=client.bind-host=" + address));
       ProcessBuilder pod =
-          new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-XX:+UseSerialGC",
-                  "-XX:TieredStopAtLevel=1",
-                  "-Xmx128m",
-                  "-Djdk.net.hosts.file=" + names,
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  "io.holdfast.cli.Main",
-                  "pod",
-                  "--name=" + NAME + "-" + ordinal,
-                  "--namespace=" + NAMESPACE,
-                  "--service=" + SERVICE,
-                  "--data=" + disk(ordinal),
-                  "--api=http://127.0.0.1:" + api.getAddress().getPort(),
-                  "--account=" + folder.resolve("account"),
-                  "--set=peer.bind-host=" + address,
-                  "--set=client.bind-host=" + address)
+          new ProcessBuilder(command)
               .redirectErrorStream(true)
               .redirectOutput(
                   ProcessBuilder.Redirect.appendTo(folder.resolve("log-" + ordinal).toFile()));
