@@ -5,7 +5,9 @@ import static io.holdfast.fixtures.Identity.PASSWORD;
 import io.holdfast.fixtures.Identity;
 import io.holdfast.raft.PeerId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.util.HashMap;
 import java.util.List;
@@ -15,12 +17,33 @@ import org.jgroups.util.SocketFactory;
 
 /** TLS settings for "peer", which the trust store vouches for, and for "stranger". */
 public final class TestPeerTls {
+  private static final List<String> FILES =
+      List.of(
+          "peer.p12",
+          "peer.pem",
+          "peer.key",
+          "stranger.p12",
+          "stranger.pem",
+          "stranger.key",
+          "trust.p12");
+  private static final Map<String, byte[]> CONTENTS = new HashMap<>();
+
   private TestPeerTls() {}
 
-  public static void create(Path directory)
+  /** Writes the same keys at each call, because keytool takes a second for each new one. */
+  public static synchronized void create(Path directory)
       throws IOException, InterruptedException, GeneralSecurityException {
-    Identity.create(directory, "peer").writeTrustStore(directory.resolve("trust.p12"));
-    Identity.create(directory, "stranger");
+    if (CONTENTS.isEmpty()) {
+      Identity.create(directory, "peer").writeTrustStore(directory.resolve("trust.p12"));
+      Identity.create(directory, "stranger");
+      for (String file : FILES) {
+        CONTENTS.put(file, Files.readAllBytes(directory.resolve(file)));
+      }
+    } else {
+      for (String file : FILES) {
+        Files.write(directory.resolve(file), CONTENTS.get(file), StandardOpenOption.CREATE_NEW);
+      }
+    }
   }
 
   /** The settings of a peer that uses them. */
