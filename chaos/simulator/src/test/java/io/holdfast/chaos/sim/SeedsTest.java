@@ -87,7 +87,7 @@ class SeedsTest {
   @Test
   @Tag("slow")
   void aFullWindowExplainsAShortWaitThatWasNeverSent() {
-    SimOutcome outcome = SimRun.run(155_010_097, SimOptions.DRAWN);
+    SimOutcome outcome = SimRun.run(157_000_081, SimOptions.DRAWN);
 
     assertClean(outcome);
     assertThat(outcome.coverage().exemptions())
