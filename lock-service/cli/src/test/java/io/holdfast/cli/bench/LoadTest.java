@@ -1,6 +1,7 @@
 package io.holdfast.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.holdfast.client.Lease;
 import io.holdfast.testing.InMemoryHoldfast;
@@ -59,6 +60,7 @@ class LoadTest {
   }
 
   @Test
+  @Timeout(600)
   void loadEndsAlsoWhenItsEndMeetsPairsThatBecomeDue() throws Exception {
     for (int run = 0; run < 300; run++) {
       Load load =
@@ -73,7 +75,9 @@ class LoadTest {
                   OptionalDouble.of(100_000),
                   0),
               holdfast::newClient);
-      assertThat(load.run(rate -> {}).firstError()).isEmpty();
+      Load.Outcome outcome =
+          assertTimeoutPreemptively(Duration.ofSeconds(30), () -> load.run(rate -> {}));
+      assertThat(outcome.firstError()).isEmpty();
     }
   }
 
