@@ -100,6 +100,7 @@ jobs:
           - nightly-updates
           - nightly-cancellations
           - nightly-node
+          - nightly-python
           - nightly-machines
           - nightly-fault-defects
           - nightly-plain-defects

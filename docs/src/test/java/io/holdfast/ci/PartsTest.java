@@ -38,7 +38,7 @@ class PartsTest {
     static Part parse(String line) {
       String[] row = line.split(" *\\| *", -1);
       assertThat(row).as(line).hasSize(7);
-      assertThat(row[1]).as("the lane of %s", row[0]).isIn("first", "1", "2", "idle", "last");
+      assertThat(row[1]).as("the lane of %s", row[0]).isIn("first", "1", "2", "lint", "last");
       assertThat(row[2])
           .as("the needs of %s", row[0])
           .isIn("jdk", "all", "uml", "proxies", "links", "record");
