@@ -408,13 +408,17 @@ func TestOnlyATimeLimitLetsAStarvedProcessRetryMoreThanThreeTimes(t *testing.T) 
 	equal(t, retries(terms{bounded: true}), false)
 
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	for range 1000 { // Together they keep the processor for three tenths of the timeout.
+	var over atomic.Bool
+	for range 1000 { // Each of their rounds keeps the processor for three tenths of the timeout.
 		go func() {
-			for began := time.Now(); time.Since(began) < 300*time.Microsecond; {
+			for ; !over.Load(); runtime.Gosched() {
+				for began := time.Now(); time.Since(began) < 300*time.Microsecond; {
+				}
 			}
 		}()
 	}
 	l.noteStarvation(need)
+	over.Store(true)
 	equal(t, retries(terms{}), false)
 	equal(t, retries(terms{bounded: true}), true)
 }
