@@ -24,7 +24,6 @@ jobs:
           - cli
           - chaos
           - packaging
-          - examples
           - simulator
           - checker
           - compatibility
@@ -32,7 +31,6 @@ jobs:
           - node
           - integrations
           - core
-          - oldest-jdk
           - harness
           - etcd
           - docs

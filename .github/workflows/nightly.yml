@@ -127,7 +127,9 @@ jobs:
           - nightly-link-seeds
           - nightly-disk-seeds
           - nightly-applications
+          - nightly-examples
           - nightly-hosts
+          - nightly-jdk-17
           - nightly-jdk-21
           - nightly-jdk-25
           - nightly-mac

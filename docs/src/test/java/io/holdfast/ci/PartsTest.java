@@ -61,6 +61,9 @@ class PartsTest {
 
     /** A module's quick tests count for the part that has its slow ones: both need the same POM. */
     boolean runs(Declared test) {
+      if (examples.contains(test.project())) {
+        return command.equals(EXAMPLES + "check");
+      }
       boolean isInModules = modules.contains(test.project());
       if (test.isNightly() || isNightly()) {
         return test.isNightly()
@@ -70,8 +73,7 @@ class PartsTest {
       }
       return (isInModules && command.startsWith("slow_tests"))
           || command.endsWith("rival_test " + test.project() + " " + test.type())
-          || command.contains("-f " + test.project() + " test")
-          || (examples.contains(test.project()) && command.contains(EXAMPLES + "check"));
+          || command.contains("-f " + test.project() + " test");
     }
   }
 
