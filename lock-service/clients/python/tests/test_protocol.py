@@ -56,8 +56,12 @@ class ScriptedTest(IsolatedTest):
         return acquiring.result(TIMEOUT)
 
     def warm_up(self):
-        """Has so many requests served that the client follows the leader."""
-        for _ in range(_search.WARM_REQUESTS):
+        """Has so many requests served that the client follows the leader.
+
+        With the long pauses, only a request's timer wakes the search, and it may fire before that
+        request's answer is counted. The extra request wakes it after the others are.
+        """
+        for _ in range(_search.WARM_REQUESTS + 1):
             reading = self.threads.submit(self.client.read, "a")
             self.peer.answer(self.peer.expect("getLock"), holders=[], waiting=0)
             reading.result(TIMEOUT)
