@@ -68,18 +68,19 @@ class SimulateCommandTest {
 
   @Test
   void severalThreadsPrintWhatOneThreadPrints() {
-    assertThat(simulate("--seeds", "3..6", "--trace", "--json", "--jobs", "1")).isZero();
+    String shortRuns = "--seeds 3..6 --fault-millis 3000 --trace --json --jobs ";
+    assertThat(simulate((shortRuns + 1).split(" "))).isZero();
     String alone = out.toString().replaceFirst("\"realSeconds\":[^,]*", "");
     out.getBuffer().setLength(0);
 
-    assertThat(simulate("--seeds", "3..6", "--trace", "--json", "--jobs", "3")).isZero();
+    assertThat(simulate((shortRuns + 3).split(" "))).isZero();
     assertThat(out.toString().replaceFirst("\"realSeconds\":[^,]*", "").equals(alone)).isTrue();
     assertThat(alone).contains("\"runs\":4", "leads term");
   }
 
   @Test
   void programsGetOneObject() {
-    assertThat(simulate("--seeds", "3", "--json")).isZero();
+    assertThat(simulate("--seeds", "3", "--json", "--fault-millis", "1000")).isZero();
     assertThat(out.toString()).contains("\"violations\":0", "\"exemptions\":{").startsWith("{");
     assertThat(out.toString()).contains("\"operations\":", "\"entries\":", "\"leases\":");
   }

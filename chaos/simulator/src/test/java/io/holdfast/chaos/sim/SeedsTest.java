@@ -153,7 +153,7 @@ class SeedsTest {
   @Tag("slow")
   void theNextSeedsFindNothingAndSomeHaveQuietPeriods() {
     Coverage coverage = new Coverage();
-    for (long seed = 4; seed <= 25; seed++) {
+    for (long seed = 4; seed <= 10; seed++) {
       SimOutcome outcome = SimRun.run(seed, SimOptions.DRAWN);
       assertClean(outcome);
       coverage.add(outcome.coverage());

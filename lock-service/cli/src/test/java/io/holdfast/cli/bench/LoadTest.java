@@ -60,6 +60,7 @@ class LoadTest {
   }
 
   @Test
+  @Tag("nightly")
   @Timeout(600)
   void loadEndsAlsoWhenItsEndMeetsPairsThatBecomeDue() throws Exception {
     for (int run = 0; run < 300; run++) {
