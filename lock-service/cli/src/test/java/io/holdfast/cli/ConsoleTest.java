@@ -806,13 +806,16 @@ class ConsoleTest extends ConsoleFixture {
       browser.visit(address(peer), WIDTH, HEIGHT);
       signInWith(TEAM_TOKEN);
       go("#/cluster");
-      browser.await(text("tbody") + ".includes('leader')");
-      boolean leads = browser.evaluate(leader()).equals("peer-" + peer);
-      browser.await(text(".health") + (leads ? ".includes('peer-1')" : " !== 'Checking peers...'"));
-      assertThat(browser.evaluate(columns("Peers", 2)))
-          .startsWith(leads ? "unresponsive" : "unknown");
+      // One look at the whole page: a stall can cause an election, after which silence counts anew.
+      browser.await(
+          """
+          ((leader, states, bar, main) => leader === 'peer-%d'
+            ? states.startsWith('unresponsive') && bar.includes('peer-1 is not responding')
+              && main.includes('One more failure')
+            : leader !== '' && states.startsWith('unknown') && bar !== 'Checking peers...'
+              && !main.includes('One more failure'))(%s, %s, %s, %s)"""
+              .formatted(peer, leader(), columns("Peers", 2), text(".health"), text("main")));
       assertThat(browser.evaluate("document.querySelector('.health.good')")).isEqualTo("null");
-      assertThat(browser.evaluate(text("main")).contains("One more failure")).isEqualTo(leads);
     }
   }
 }
