@@ -23,7 +23,6 @@ jobs:
           - server
           - cli
           - chaos
-          - packaging
           - simulator
           - checker
           - compatibility

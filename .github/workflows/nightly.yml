@@ -93,6 +93,8 @@ jobs:
       # Without nightly-packets, which needs Debian's package user-mode-linux. Ubuntu lacks it.
       matrix:
         part:
+          - nightly-packaging
+          - nightly-tools
           - nightly-tutorials
           - nightly-proxies
           - nightly-periods

@@ -65,9 +65,8 @@ class PartsTest {
         return command.equals(EXAMPLES + "check");
       }
       boolean isInModules = modules.contains(test.project());
-      if (test.isNightly() || isNightly()) {
-        return test.isNightly()
-            && command.startsWith("nightly_tests")
+      if (test.isNightly()) {
+        return command.startsWith("nightly_tests")
             && isInModules
             && (selectors().isEmpty() || selectors().stream().anyMatch(test::isNamedBy));
       }
@@ -138,7 +137,7 @@ class PartsTest {
   void everyNightlyPartNamesTestsThatExistAndUsuallyEndsWithinTwentyMinutes() {
     for (Part part : parts.stream().filter(Part::isNightly).toList()) {
       List<Declared> own = tests.stream().filter(part::runs).toList();
-      if (part.command().startsWith("nightly_tests")) {
+      if (part.command().matches("(nightly|slow)_tests.*")) {
         assertThat(own).as("the tests of %s", part.name()).isNotEmpty();
       } else if (!part.command().equals(FULL_SWEEPS)) {
         assertThat(ROOT.resolve(part.command().split(" ", -1)[0])).isExecutable();

@@ -97,6 +97,7 @@ class ConformanceIT {
   }
 
   @Test
+  @Tag("nightly")
   void overtakenAcquireWeakNonceAndUncheckedHostNameAreCaught()
       throws IOException, InterruptedException {
     PlantedBug unsafe =

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A secured testbed starts a cluster that really demands TLS and a token. */
 @Tag("slow")
+@Tag("nightly")
 class SecuredClusterTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -38,7 +39,6 @@ class SecuredClusterTest {
   }
 
   @Test
-  @Tag("nightly")
   void containersRefuseStrangersAndAdmitANewMember() throws Exception {
     DockerLogging.quieten();
     check(new HoldfastContainerTestbed(new Holdfast()));

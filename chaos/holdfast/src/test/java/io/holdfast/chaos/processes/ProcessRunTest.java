@@ -49,6 +49,7 @@ class ProcessRunTest {
   @TempDir Path root;
 
   @Test
+  @Tag("nightly")
   void locksHoldUnderKillPauseAndPartitionOfSeveralShapes() throws Exception {
     // A drawn plan has a dozen faults, and the wait for each recovery would triple the time.
     FaultPlan plan =

@@ -41,6 +41,7 @@ class DeterminismTest {
 
   /** Identity hashes differ between machines and runs; no order may depend on them. */
   @Test
+  @Tag("nightly")
   void identityHashesDoNotMatter() throws IOException, InterruptedException {
     assertThat(inAnotherMachine("-XX:hashCode=2")).isEqualTo(here);
     assertThat(inAnotherMachine("-XX:hashCode=0")).isEqualTo(here);
