@@ -806,15 +806,17 @@ class ConsoleTest extends ConsoleFixture {
       browser.visit(address(peer), WIDTH, HEIGHT);
       signInWith(TEAM_TOKEN);
       go("#/cluster");
-      // One look at the whole page: a stall can cause an election, after which silence counts anew.
+      // One look at the whole page. After a stall, another peer may serve it, or a new leader may
+      // count silence anew.
       browser.await(
           """
-          ((leader, states, bar, main) => leader === 'peer-%d'
+          ((rows, states, bar, main) => rows.includes('serves this page|leader')
             ? states.startsWith('unresponsive') && bar.includes('peer-1 is not responding')
               && main.includes('One more failure')
-            : leader !== '' && states.startsWith('unknown') && bar !== 'Checking peers...'
-              && !main.includes('One more failure'))(%s, %s, %s, %s)"""
-              .formatted(peer, leader(), columns("Peers", 2), text(".health"), text("main")));
+            : rows.includes('|leader') && states.startsWith('unknown')
+              && bar !== 'Checking peers...' && !main.includes('One more failure'))(%s, %s, %s, %s)"""
+              .formatted(
+                  columns("Peers", 0, 1), columns("Peers", 2), text(".health"), text("main")));
       assertThat(browser.evaluate("document.querySelector('.health.good')")).isEqualTo("null");
     }
   }
