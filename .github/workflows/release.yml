@@ -9,8 +9,29 @@ concurrency: release
 jobs:
   ci:
     uses: ./.github/workflows/ci.yml
+  # The nightly parts that test what a release ships: the installation, the other clients and the harness.
+  shipped:
+    name: ${{ matrix.part }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [nightly-packaging, nightly-python, nightly-node, nightly-upgrade, nightly-faults, nightly-planted]
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run "${{ matrix.part }}"
+      - if: always()
+        run: sudo chown -R "$USER" .
   publish:
-    needs: ci
+    needs: [ci, shipped]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     environment: release
