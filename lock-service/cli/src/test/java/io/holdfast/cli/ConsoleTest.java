@@ -807,7 +807,7 @@ class ConsoleTest extends ConsoleFixture {
       signInWith(TEAM_TOKEN);
       go("#/cluster");
       // One look at the whole page. After a stall, another peer may serve it, or a new leader may
-      // count silence anew.
+      // restart its count of silence.
       browser.await(
           """
           ((rows, states, bar, main) => rows.includes('serves this page|leader')
